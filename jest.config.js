@@ -1,12 +1,11 @@
-// Jest selects tests by their paths in test/, and native-runner.mjs loads them from dist/. Each
-// tier is a project. The npm scripts select tiers; `npx jest` runs all.
+// Jest selects tests by their paths in test/, and native-runner.mjs loads them from dist/. A file's
+// suffix is its tier, and each tier is a project.
 import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fromRoot } from './scripts/project.mjs';
 import { hidePrograms } from './test/support/jest/hide-programs.mjs';
 import { isResumed } from './test/support/jest/passed-files.mjs';
 import { selectEtcdPrograms } from './test/support/jest/select-etcd.mjs';
-import { groupTestFiles } from './test/tiers.mjs';
 
 // Jest measures only the modules that it loads itself, so it would report 0%.
 if (process.argv.some((arg) => /^--(coverage|collectCoverage)(=true)?$/.test(arg)))
@@ -24,28 +23,24 @@ hidePrograms();
 // compilation, and a larger young generation is collected less often.
 process.execArgv.push('--no-turbo-inlining', '--min-semi-space-size=16');
 
-const projectOf = (tier, files) => ({
+const projectOf = (tier, testMatch, setup) => ({
   displayName: tier,
   roots: ['<rootDir>/test'],
-  testRegex: `/(${files.join('|')})$`,
+  testMatch,
   testRunner: '<rootDir>/test/support/jest/native-runner.mjs',
   transform: {},
-});
-const withBundle = (project, setup = 'build-bundle') => ({
-  ...project,
-  globalSetup: `<rootDir>/test/support/jest/${setup}.mjs`,
+  globalSetup: setup && `<rootDir>/test/support/jest/${setup}.mjs`,
 });
 
-const { quick, gate, full } = groupTestFiles();
-const smokeTest = 'test/e2e/smoke.test.ts';
-const inProcessTests = quick.filter((file) => file !== smokeTest);
+/** This is the only test of the quick tier that needs the bundle. */
+const smokeTest = '**/test/e2e/smoke.test.ts';
 
 export default {
   projects: [
-    projectOf('quick', inProcessTests),
-    withBundle(projectOf('quick', [smokeTest]), 'build-program'),
-    withBundle(projectOf('gate', gate)),
-    withBundle(projectOf('full', full)),
+    projectOf('quick', ['**/*.test.ts', '!**/*.{gate,full}.test.ts', `!${smokeTest}`]),
+    projectOf('quick', [smokeTest], 'build-program'),
+    projectOf('gate', ['**/*.gate.test.ts'], 'build-bundle'),
+    projectOf('full', ['**/*.full.test.ts'], 'build-bundle'),
   ],
   // Starting a server can take long while other tests or programs share the cores.
   testTimeout: 120_000,

@@ -1,9 +1,8 @@
 # The stages of .ci/run. The function stage_NAME is the stage NAME, which can also run alone,
-# because the npm scripts install and build what they need. The GitHub workflow runs each stage as a
-# job.
+# because it installs and builds what it needs. The GitHub workflow runs each stage as a job.
 
 # The gate takes at most 40 minutes on two cores. It uses fixed seeds, so that only a change can
-# make it fail. test/tiers.mjs says which test files it has.
+# make it fail. It has every test file but those named *.full.test.ts.
 gate_stages=(lint tests gate-tests browser-sample first-start release-sample examples-sample)
 
 # The full tier has everything that the gate has: `all-tests` includes `tests` and `gate-tests`, and
@@ -43,7 +42,13 @@ run_tests() {
   done
   # Jest takes regular expressions.
   local patterns=("${@//./\\.}")
-  npm run --silent test:all -- "${patterns[@]/#//}"
+  npm test --silent -- "${patterns[@]/#//}"
+}
+
+# run_built MODULE [ARGUMENT...]: builds, and runs a program below test/.
+run_built() {
+  npm run --silent build
+  node "dist/test/$1.js" "${@:2}"
 }
 
 # Builds, and then removes NODE_EXTRA_CA_CERTS for the rest of a stage that downloads nothing more.
@@ -56,11 +61,7 @@ prepare_offline_tests() {
 stage_lint() {
   # The build holds a lock that the tests wait for, so it keeps its priority.
   node scripts/prepare.mjs --tests --playground
-  local check status=0
-  for check in format:check typecheck lint lint:unused; do
-    nice -n 19 npm run --silent "$check" || status=1
-  done
-  return $status
+  nice -n 19 npm run --silent lint
 }
 
 # The README's test command, which needs only Node.js.
@@ -74,7 +75,7 @@ stage_gate-tests() {
   prepare_offline_tests
   local workers
   workers=$(node -p 'Math.min(os.availableParallelism() + 2, 8)')
-  node scripts/test.mjs gate --maxWorkers="$workers" --testPathIgnorePatterns="/$browser_tests"
+  node scripts/test.mjs '\.gate\.test' --maxWorkers="$workers" --testPathIgnorePatterns="/$browser_tests"
 }
 
 stage_all-tests() {
@@ -86,8 +87,8 @@ stage_all-tests() {
   export FIELD_CASES=${FIELD_CASES:-30000}
   export APPLY_HISTORIES=${APPLY_HISTORIES:-30}
   echo "PROPERTY_SEED=$PROPERTY_SEED"
-  npm run --silent test:all -- --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
-  with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm.long. test/checkers/try/downloads/
+  npm test --silent -- /test/ --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
+  with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm. test/checkers/try/downloads/
 }
 
 # The README's first command installs fewer packages than the tests have, so it gets its own copy
@@ -119,7 +120,7 @@ stage_browser-sample() {
   need_browser
   need_packages etcdctl
   prepare_offline_tests
-  node scripts/test.mjs gate "/$browser_tests"
+  node scripts/test.mjs "/$browser_tests.*\.gate\.test"
 }
 
 # The oldest and the newest supported Node.js, and the one in the executable, run `npm test` and the
@@ -146,18 +147,18 @@ stage_node-versions() {
 stage_release() {
   need_packages "${gate_programs[@]}" prometheus
   need_flux
-  npm run --silent test:release
+  run_built release/main
 }
 
 stage_release-sample() {
   prepare_offline_tests
-  npm run --silent test:release -- test/e2e/readme. test/docs/{examples,library,own-manifests}.
+  run_built release/main test/e2e/readme. test/docs/{examples,library,own-manifests}.
 }
 
 # The GitHub workflow also runs this on macOS and Windows.
 stage_installed() {
   npm start --silent -- --help >/dev/null
-  npm run --silent test:installed
+  node test/installed/main.mjs
 }
 
 stage_examples() {
@@ -166,18 +167,18 @@ stage_examples() {
     GOFLAGS="$(go env GOFLAGS) '-gcflags=all=-N -l -dwarf=false' -ldflags=-w"
     export GOFLAGS
   fi
-  npm run --silent examples
+  run_built examples/main
 }
 
-stage_examples-sample() { npm run --silent examples -- node-test; }
+stage_examples-sample() { run_built examples/main node-test; }
 
-stage_mutants() { npm run --silent mutants; }
+stage_mutants() { run_built store-simulation/mutants-main; }
 
 # Each of these prints its new seed.
-stage_stress() { npm run --silent stress; }
-stage_soak() { npm run --silent soak -- --seconds=120; }
-stage_chaos() { npm run --silent chaos -- --seconds=95; }
+stage_stress() { run_built store/crash-stress; }
+stage_soak() { run_built store-simulation/soak --seconds=120; }
+stage_chaos() { run_built chaos/main --seconds=95; }
 stage_disk-faults() {
   need_packages strace
-  npm run --silent disk-faults -- --cuts=120 --damages=250
+  run_built store/disk-faults/main --cuts=120 --damages=250
 }

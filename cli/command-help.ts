@@ -1,5 +1,5 @@
 // The examples and details in the help of each command. `try` and `test-controller` have theirs in
-// their own directories. test/cli/command-help.long.test.ts runs every example.
+// their own directories. test/cli/command-help.full.test.ts runs every example.
 import { flagGroups } from '../cluster/flags/parser/help-groups.js';
 import type { CommandHelp } from './command.js';
 

@@ -1,4 +1,4 @@
-// Generated from kubernetes-types.json by `npm run schemas`. Do not edit.
+// Generated from kubernetes-types.json by `node scripts/build-schemas.mjs`. Do not edit.
 
 type Json = null | boolean | number | bigint | string | Json[] | JsonObject;
 type JsonObject = { [key: string]: Json | undefined };

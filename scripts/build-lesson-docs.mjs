@@ -1,4 +1,4 @@
-// Generates docs/lessons/ from the console's lessons (`npm run lessons`). With --check it writes
+// Generates docs/lessons/ from the console's lessons (`npm run docs`). With --check it writes
 // nothing and exits with 1 if a page is out of date.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -131,7 +131,7 @@ for (const [name, markdown] of pages) {
 }
 if (isCheck && outdated.length > 0) {
   process.stderr.write(
-    `Out of date in docs/lessons: ${outdated.join(', ')}. Run "npm run lessons".\n`,
+    `Out of date in docs/lessons: ${outdated.join(', ')}. Run "npm run docs".\n`,
   );
   process.exitCode = 1;
 }

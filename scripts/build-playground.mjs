@@ -10,7 +10,7 @@ import { fromRoot, root } from './project.mjs';
 
 const output = 'dist/site/index.html';
 
-/** `npm run site` builds the manual first, so that the page can link to it. */
+/** `node scripts/build-site.mjs` builds the manual first, so that the page can link to it. */
 const hasManual = existsSync(fromRoot('dist/site/manual'));
 
 /** The data files that the server and the client read. */

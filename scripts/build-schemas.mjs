@@ -308,7 +308,7 @@ function main() {
   });
   const [directory] = positionals;
   if (directory === undefined || positionals.length > 1)
-    throw new Error('usage: npm run schemas -- DIR [--schemas DIR]');
+    throw new Error('usage: node scripts/build-schemas.mjs DIR [--schemas DIR]');
   /** @param {string} file */
   const read = (file) => readJsonFile(join(values.schemas, file));
   const release = readRelease(directory, /** @type {Overrides} */ (read('overrides.json')));

@@ -7,7 +7,7 @@
  * @typedef {Keywords & { items?: Schema, additionalProperties?: Schema, properties?: Record<string, Schema>, 'x-kubernetes-group-version-kind'?: GroupVersionKind[] }} Schema
  */
 
-const header = `// Generated from kubernetes-types.json by \`npm run schemas\`. Do not edit.
+const header = `// Generated from kubernetes-types.json by \`node scripts/build-schemas.mjs\`. Do not edit.
 
 type Json = null | boolean | number | bigint | string | Json[] | JsonObject;
 type JsonObject = { [key: string]: Json | undefined };

@@ -1,6 +1,6 @@
 // Runs the gate's tests that the changes since a commit can affect:
 //
-//   npm run test:affected -- [COMMIT] [JEST_FLAG ...]
+//   node scripts/test-affected.mjs [COMMIT] [JEST_FLAG ...]
 //
 // The default commit is HEAD. The tests beside the changed files are the most likely to fail, so
 // they run first, and the others only if they pass.
@@ -24,12 +24,10 @@ if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).st
  * @param {readonly string[]} files
  */
 function runTests(heading, files) {
-  if (files.length === 0) return;
+  const patterns = files.filter((file) => !file.includes('.full.')).map((file) => `/${file}$`);
+  if (patterns.length === 0) return;
   console.error(`--- ${heading}`);
-  const patterns = files.map((file) => `/${file}$`);
-  // Jest finds no test if all of the files belong to the full tier.
-  const jestArgs = [...patterns, '--passWithNoTests', ...jestFlags];
-  const command = [fromRoot('scripts/test.mjs'), 'quick,gate', ...jestArgs];
+  const command = [fromRoot('scripts/test.mjs'), ...patterns, ...jestFlags];
   const { status } = spawnSync(process.execPath, command, { cwd: root, stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
 }

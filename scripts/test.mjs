@@ -1,6 +1,5 @@
-// Builds what the tests need and runs Jest: `node scripts/test.mjs TIER,... [JEST_ARGUMENT ...]`.
-// A tier stands for the files that it adds in test/tiers.mjs. `default` selects the quick tier. If
-// paths are given, it also selects the gate, and the full tier if one of them names a long test.
+// Builds what the tests need and runs Jest: `npm test -- [PATH ...] [JEST_FLAG ...]`. Without a
+// path, it runs the quick tier. With paths, it runs the matching files of every tier.
 //
 // Jest's own --watch and --coverage need its module loader, so this script provides them.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -10,12 +9,11 @@ import { join, relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fromRoot, root, sourceDirectories } from './project.mjs';
 
-const [tierList = 'default', ...args] = process.argv.slice(2);
+const args = process.argv.slice(2);
 
 /** @param {RegExp} flag */
 const commandWithout = (flag) => [
   fromRoot('scripts/test.mjs'),
-  tierList,
   ...args.filter((arg) => !flag.test(arg)),
 ];
 
@@ -101,19 +99,12 @@ async function runJest() {
   const { buildArgv, run } = await import('jest');
   const jestArgs = args.map(toRootPath);
   const { _: positionals, testPathPatterns = [] } = await buildArgv(jestArgs);
-  const paths = [...positionals, ...testPathPatterns].map(String);
-  const defaults = [
-    'quick',
-    ...(paths.length > 0 ? ['gate'] : []),
-    ...(paths.some((path) => path.includes('.long')) ? ['full'] : []),
-  ];
-  const tiers = tierList === 'default' ? defaults : tierList.split(',');
-
-  const startsProcesses = tiers.some((tier) => tier !== 'quick');
-  if (!startsProcesses) keepTemporaryFilesInMemory();
+  const isQuickTier = positionals.length + testPathPatterns.length === 0;
+  if (isQuickTier) keepTemporaryFilesInMemory();
   // A run of selected tests shows all output, because it is often for debugging.
-  const quiet = args.length === 0 && !startsProcesses ? ['--silent'] : [];
-  await run([...quiet, ...jestArgs, '--selectProjects', ...tiers]);
+  const quiet = args.length === 0 ? ['--silent'] : [];
+  const tier = isQuickTier ? ['--selectProjects', 'quick'] : [];
+  await run([...quiet, ...jestArgs, ...tier]);
   // A failed test can leave a server open, which would keep this process alive.
   void sleep(5000, undefined, { ref: false }).then(() => process.exit());
 }

@@ -1,5 +1,5 @@
 // Transpiles the TypeScript files in the given directories to the same paths under dist/, where
-// Jest and the benchmarks load them. Types are not checked here; `npm run typecheck` does that.
+// Jest and the benchmarks load them. Types are not checked here; `npm run lint` does that.
 //
 //   node scripts/transpile.mjs SINCE_MS DIRECTORY ...
 //

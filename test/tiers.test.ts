@@ -1,25 +1,26 @@
+import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 
 const root = new URL('../../', import.meta.url);
-const { groupTestFiles, matcherOf, tierTable } = await import(new URL('test/tiers.mjs', root).href);
 const { ImportGraph } = await import(new URL('scripts/import-graph.mjs', root).href);
-const { quick, gate, full } = groupTestFiles();
+const files = readdirSync(new URL('test', root), { recursive: true, encoding: 'utf8' })
+  .map((name) => `test/${name.replaceAll('\\', '/')}`)
+  .filter((file) => file.endsWith('.test.ts'));
+const quickFiles = files.filter((file) => !/\.(gate|full)\.test\.ts$/.test(file));
 
-it('each pattern in the table of tiers matches a test file', () => {
-  const files = [...quick, ...gate, ...full];
-  const patterns = tierTable.flatMap((row) => row.patterns);
-  expect(patterns.filter((pattern) => !files.some(matcherOf(pattern)))).toEqual([]);
+it('no test file has a suffix that is not a tier', () => {
+  expect(quickFiles.filter((file) => /\.\w+\.test\.ts$/.test(file))).toEqual([]);
 });
 
-it('the gate leaves out only long tests, and none of the store or of access control', () => {
-  const mustBeInGate = matcherOf(['{store,store-simulation,apiserver/auth}/**', '!**/*.long']);
-  expect(full.filter(mustBeInGate)).toEqual([]);
+it('the gate has every test of the store and of access control', () => {
+  const leftOut = /^test\/(store|store-simulation|apiserver\/auth)\/.*\.full\.test\.ts$/;
+  expect(files.filter((file) => leftOut.test(file))).toEqual([]);
 });
 
 it('in the quick tier, only the smoke test starts a program', () => {
   const graph = new ImportGraph(fileURLToPath(root));
   const startsProgram = (file) =>
     graph.modulesOf(file, (module) => module.startsWith('test/')).has('node:child_process');
-  expect(quick.filter(startsProgram)).toEqual(['test/e2e/smoke.test.ts']);
+  expect(quickFiles.filter(startsProgram)).toEqual(['test/e2e/smoke.test.ts']);
 });

@@ -26,7 +26,7 @@ jobs:
           node-version: 24
       - id: pages
         uses: actions/configure-pages@v5
-      - run: npm run site
+      - run: node scripts/build-site.mjs
         env:
           SITE_BASE_PATH: ${{ steps.pages.outputs.base_path }}
           SITE_SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}

@@ -1,6 +1,6 @@
 // Parses the JSONPath of kubectl and of printer columns
 // (https://kubernetes.io/docs/reference/kubectl/jsonpath/). The documentation leaves much open, so
-// test/cli/output/json-path.long.test.ts compares generated expressions with kubectl.
+// test/cli/output/json-path.full.test.ts compares generated expressions with kubectl.
 
 export class JsonPathError extends Error {}
 

@@ -1,8 +1,8 @@
-// `npm run bench:install` measures the two ways to begin with frontdesk, for HEAD and for an earlier
+// `node dist/test/bench/install.js` measures the two ways to begin with frontdesk, for HEAD and for an earlier
 // commit, each time with a fresh clone and an empty npm cache. The earlier commit defaults to the
 // latest release. It needs bash and an npm registry.
 //
-//   npm run bench:install -- [--baseline COMMIT] [--runs COUNT] [start] [git]
+//   node dist/test/bench/install.js [--baseline COMMIT] [--runs COUNT] [start] [git]
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

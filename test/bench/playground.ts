@@ -1,4 +1,4 @@
-// `npm run bench:playground` measures the playground in Chromium: its size, the time until the first
+// `node dist/test/bench/playground.js` measures the playground in Chromium: its size, the time until the first
 // apply is possible, and what an idle page costs in a visible and in a hidden tab. It needs Linux.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// The workloads of restarts.long.test.ts. `prepare` creates objects and returns the step that the
+// The workloads of restarts.gate.test.ts. `prepare` creates objects and returns the step that the
 // controllers must complete. `resources` are disturbed in turn, and `remaining` lists their objects
 // at the end, as Kubernetes leaves them.
 import { configMap, namespace, pod } from '../support/objects/objects.js';

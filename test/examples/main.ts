@@ -1,6 +1,6 @@
-// Implements `npm run examples`. Copies each project in docs/examples, installs the packed
+// Implements `node dist/test/examples/main.js`. Copies each project in docs/examples, installs the packed
 // frontdesk and the project's dependencies, and runs its tests. An example whose toolchain is
-// missing is skipped, but fails in CI. `npm run examples -- jest go` runs only the named examples.
+// missing is skipped, but fails in CI. `node dist/test/examples/main.js jest go` runs only the named examples.
 //
 // The examples in other languages get the standalone executable or the wheel, and no Node.js.
 import { exec } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
  * The areas whose scores docs/internals/verification.md reports. `sources` are files or folders.
- * `tests` are patterns as in test/tiers.mjs for the tests that are about the area, which the first
- * pass uses. The second pass uses all tests.
+ * `tests` are patterns, without `test/` and the suffix, for the tests that are about the area, which
+ * the first pass uses. The second pass uses all tests.
  *
  * @type {Record<string, { sources: string[], tests: string[] }>}
  */
@@ -88,7 +88,7 @@ export const areas = {
       'apiserver/kinds/priority-level-configuration',
       'cluster/server/serving/{audit-file,flow-control}',
       'controllers/{crd/naming,flow-control}',
-      'differential/rules/histories/replays/{audit,flow-control}.long',
+      'differential/rules/histories/replays/{audit,flow-control}',
     ],
   },
 };

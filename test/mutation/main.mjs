@@ -1,4 +1,4 @@
-// `npm run test:mutation`. README.md describes the method.
+// `node test/mutation/main.mjs`. README.md describes the method.
 import { parseArgs } from 'node:util';
 import { fromRoot, sourceDirectories } from '../../scripts/project.mjs';
 import { areas } from './areas.mjs';
@@ -9,7 +9,7 @@ import { Results } from './results.mjs';
 import { createSandbox } from './sandbox.mjs';
 import { findChangedLines, listSources, listTests, takeSample } from './select.mjs';
 
-const usage = `Usage: npm run test:mutation -- [AREA | FOLDER | FILE]... [OPTION]...
+const usage = `Usage: node test/mutation/main.mjs [AREA | FOLDER | FILE]... [OPTION]...
 
 Prints the mutants that the tests do not detect. Run it again to resume.
 Areas: ${Object.keys(areas).join(', ')}

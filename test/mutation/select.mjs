@@ -1,14 +1,26 @@
 // Turns the command's arguments into source files, test files and mutants.
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
+import picomatch from 'picomatch';
 import { ImportGraph } from '../../scripts/import-graph.mjs';
 import { fromRoot, root } from '../../scripts/project.mjs';
-import { groupTestFiles, matcherOf } from '../tiers.mjs';
 import { areas } from './areas.mjs';
 import { hashOf } from './instrument.mjs';
 
 /** @typedef {import('./instrument.mjs').Mutant} Mutant */
+
+/**
+ * Returns a function that tells whether a test file matches one of the patterns, which leave out
+ * `test/` and the suffix.
+ *
+ * @param {string[]} patterns
+ * @returns {(file: string) => boolean}
+ */
+function matcherOf(patterns) {
+  const isMatch = picomatch(patterns);
+  return (file) => isMatch(file.replace(/^test\/|(\.gate|\.full)?\.test\.ts$/g, ''));
+}
 
 /** @param {string[]} args */
 const readGitLines = (...args) =>
@@ -60,8 +72,10 @@ function testPatternsOf(source) {
 }
 
 /** @param {string} pattern It may be the path of a file or folder, as for `npm test`. */
-function toTierPatterns(pattern) {
-  const name = pattern.replace(/^(?:\.\/)?test\//, '').replace(/(?:\.test\.ts|\/)$/, '');
+function toNamePatterns(pattern) {
+  const name = pattern
+    .replace(/^(?:\.\/)?test\//, '')
+    .replace(/(?:(?:\.gate|\.full)?\.test\.ts|\/)$/, '');
   return name.includes('*') ? [name] : [name, `${name}/**`];
 }
 
@@ -74,9 +88,10 @@ function toTierPatterns(pattern) {
  */
 export function listTests(sources, patterns = ['**']) {
   const graph = new ImportGraph(root, ['static', 'dynamic']);
-  const files = Object.values(groupTestFiles())
-    .flat()
-    .filter(matcherOf(patterns.flatMap(toTierPatterns)))
+  const files = readdirSync(fromRoot('test'), { recursive: true, encoding: 'utf8' })
+    .map((name) => `test/${name}`)
+    .filter((file) => file.endsWith('.test.ts'))
+    .filter(matcherOf(patterns.flatMap(toNamePatterns)))
     .filter((file) => {
       const modules = graph.modulesOf(file);
       return sources.some((source) => modules.has(source));
@@ -87,7 +102,7 @@ export function listTests(sources, patterns = ['**']) {
   const isInArea = matcherOf([...new Set(sources.flatMap(testPatternsOf))]);
   const layers = new Set(sources.map((source) => source.split('/')[0]));
   const isInLayer = (file) => layers.has(file.split('/')[1]);
-  const shortFiles = files.filter((file) => !file.endsWith('.long.test.ts'));
+  const shortFiles = files.filter((file) => !file.endsWith('.full.test.ts'));
   const nearby = shortFiles.filter(isInArea);
   const groups = [nearby, files.filter(isInArea), shortFiles.filter(isInLayer), shortFiles, files];
   return { nearby, all: [...new Set(groups.flat())] };

@@ -1,6 +1,6 @@
 // Runs the last release's own tests of its manual and README against this build:
 //
-//   npm run test:release -- [PART_OF_A_PATH ...]
+//   node dist/test/release/main.js [PART_OF_A_PATH ...]
 //
 // The pages, examples and tests come from the Git history, and the package that they use is
 // replaced by the current one.

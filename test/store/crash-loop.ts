@@ -1,6 +1,6 @@
 // The crash test loop: a child process writes and is killed with SIGKILL after a number of
 // acknowledgements, then its data directory is compared with what was acknowledged. Used by
-// crash.long.test.ts (a few rounds) and `npm run stress`.
+// crash.gate.test.ts (a few rounds) and `node dist/test/store/crash-stress.js`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';

@@ -1,4 +1,4 @@
-// test/e2e/kubernetes-service.long.test.ts covers leases that expire, with real processes.
+// test/e2e/kubernetes-service.gate.test.ts covers leases that expire, with real processes.
 import { expect, it, jest } from '@jest/globals';
 import { ServerRegistration } from '../../../apiserver/bootstrap/server-registration.js';
 import { put } from '../../contracts/operations.js';

@@ -10,6 +10,6 @@ for (const topic of histories.filter(({ quickCases }) => quickCases !== undefine
   }, 120_000);
 
 it.each(Object.keys(historiesByFile))('a test file replays the recording %s', (file) => {
-  const path = new URL(`histories/replays/${file}.long.test.ts`, directory);
+  const path = new URL(`histories/replays/${file}.gate.test.ts`, directory);
   expect(readFileSync(path, 'utf8')).toContain(`testRecording('${file}')`);
 });

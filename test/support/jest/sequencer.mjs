@@ -5,7 +5,7 @@ import { hasPassed } from './passed-files.mjs';
 
 /** These take minutes, mostly in other processes. */
 const slowest =
-  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|type-declarations|from-[\w-]+|power-cuts|recovery|cluster-recovery|member-recovery|membership|leader-election|leader-failover|operator-mistakes|admission-sweeps|apply|apply-deletions)\.long\./;
+  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|rolling|replace-member-dir|power-cuts|recovery|cluster-recovery|member-recovery|membership|leader-election|leader-failover|operator-mistakes|admission-sweeps|apply|apply-deletions)\.(gate|full)\./;
 
 /** These are small files, but slow ones. */
 const slow = /\/test\/(contracts\/|differential\/|e2e\/smoke\.|store\/upgrade\/)/;
@@ -15,7 +15,7 @@ const longFilesShare = 0.6;
 
 function groupOf({ path }) {
   if (slowest.test(path)) return 'slowest';
-  if (path.includes('.long.')) return 'long';
+  if (path.includes('.full.')) return 'long';
   return slow.test(path) ? 'slow' : 'short';
 }
 

@@ -1,5 +1,5 @@
 // The effect of each field of a webhook, from "Dynamic Admission Control" in the Kubernetes
-// documentation. dispatcher.test.ts calls webhooks over a connection.
+// documentation. dispatcher.gate.test.ts calls webhooks over a connection.
 import { describe, expect, it, jest } from '@jest/globals';
 import { readWebhooks } from '../../../../apiserver/admission/webhooks/configurations.js';
 import {

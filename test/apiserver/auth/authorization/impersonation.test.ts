@@ -1,4 +1,4 @@
-// The rules are those of KEP-5284. http/filters/impersonate.test.ts tests them with RBAC.
+// The rules are those of KEP-5284. http/filters/impersonate.gate.test.ts tests them with RBAC.
 import { describe, expect, it, jest } from '@jest/globals';
 import {
   authorizeImpersonation,

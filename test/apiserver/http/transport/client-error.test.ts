@@ -1,4 +1,4 @@
-// Tests the response on a connection without a valid request. See test/e2e/broken-requests.test.ts
+// Tests the response on a connection without a valid request. See test/e2e/broken-requests.gate.test.ts
 // for tests with real clients.
 import { Server } from 'node:https';
 import { Socket } from 'node:net';

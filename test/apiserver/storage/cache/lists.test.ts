@@ -1,4 +1,4 @@
-// Checks when lists use snapshots and indexes. equivalence.test.ts checks their results.
+// Checks when lists use snapshots and indexes. equivalence.gate.test.ts checks their results.
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, jest } from '@jest/globals';
 import type {

@@ -1,4 +1,4 @@
-// Expressions of Flux's variable substitution. flux-cli.long.test.ts checks the results with Flux.
+// Expressions of Flux's variable substitution. flux-cli.full.test.ts checks the results with Flux.
 export const variables = { A: 'Hello.wor.ld', E: '', P: '/a/b/c.txt', L: 'über' };
 
 export const expansions: Record<string, string> = {

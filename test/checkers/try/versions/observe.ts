@@ -1,5 +1,5 @@
 // Asks a server about each case of cases.ts, and for its discovery. record.ts asks the real servers,
-// and served.long.test.ts asks frontdesk.
+// and served.full.test.ts asks frontdesk.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

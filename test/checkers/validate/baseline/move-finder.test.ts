@@ -1,4 +1,4 @@
-// The other tests of moves are in baseline.test.ts, which needs Helm and kustomize.
+// The other tests of moves are in baseline.gate.test.ts, which needs Helm and kustomize.
 import { expect, it } from '@jest/globals';
 import { useFiles } from '../../../support/use-files.js';
 import { check } from '../check.js';

@@ -1,5 +1,5 @@
 // Tests how a leader replicates its log to one follower (Raft §5.3, §7), message by message, with
-// lost, late and duplicated messages. The transcripts and safety.test.ts cover whole clusters.
+// lost, late and duplicated messages. The transcripts and safety.gate.test.ts cover whole clusters.
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';

@@ -1,5 +1,5 @@
 // The expected hashes are what `etcdctl endpoint hashkv --rev` printed for etcd 3.7.1 after the
-// same operations. member/hash-kv-etcd.long.test.ts compares random histories with a running etcd.
+// same operations. member/hash-kv-etcd.gate.test.ts compares random histories with a running etcd.
 import { describe, expect, it, jest } from '@jest/globals';
 import { memoryBackend } from '../../../../store/backend/backend.js';
 import { codeOf, deleteOp, putOp } from '../../../contracts/operations.js';

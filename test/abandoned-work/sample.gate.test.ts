@@ -1,4 +1,4 @@
-// The gate's sample of the table. all.long.test.ts runs every row.
+// The gate's sample of the table. all.full.test.ts runs every row.
 import { etcdOperations, kubernetesOperations } from './operations.js';
 import { setUpServer } from './set-up.js';
 import { describeAbandonedWork } from './suite.js';

@@ -1,4 +1,4 @@
-// The playground in a hidden tab. `npm run bench:playground` measures its CPU time.
+// The playground in a hidden tab. `node dist/test/bench/playground.js` measures its CPU time.
 import { expect } from '@jest/globals';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { it } from './console-page.js';

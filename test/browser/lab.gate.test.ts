@@ -1,4 +1,4 @@
-// The Raft lab in the playground. console.long.test.ts checks how the console loads it.
+// The Raft lab in the playground. console.gate.test.ts checks how the console loads it.
 import { expect } from '@jest/globals';
 import { figure8 } from '../../console/lab/experiments/figure-8.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';

@@ -10,7 +10,7 @@ const usesHaproxy = (path: string) => commandsOf(path).some(({ code }) => code.i
 const usesPodPrograms = (path: string) =>
   commandsOf(path).some(({ code }) => code.includes('--pod-program'));
 
-// test/e2e/readme.test.ts runs the README.
+// test/e2e/readme.gate.test.ts runs the README.
 const guides = handwrittenPages.filter(
   (path) => path !== 'README.md' && commandsOf(path).length > 0,
 );

@@ -109,9 +109,8 @@ describe('.ci/run', () => {
 
   it('skips a test file that a resumed stage has recorded', () => {
     const env = { ...process.env, TEST_PASSED_FILES: join(clone, 'passed') };
-    const args = ['scripts/test.mjs', 'quick'];
     const runJest = (file = 'test/tiers.test.ts') =>
-      spawnSync(process.execPath, [...args, file], { cwd: root, env, encoding: 'utf8' });
+      spawnSync(process.execPath, ['scripts/test.mjs', file], { cwd: root, env, encoding: 'utf8' });
     expect(runJest()).toMatchObject({ status: 0, stderr: expect.stringContaining('PASS') });
     expect(runJest()).toMatchObject({ status: 0, stderr: expect.not.stringContaining('PASS') });
     expect(runJest('test/renamed.test.ts').status).toBe(1);

@@ -1,4 +1,4 @@
-// test/differential/crd-versions.long.test.ts compares these rules with kube-apiserver.
+// test/differential/crd-versions.full.test.ts compares these rules with kube-apiserver.
 import { expect, it } from '@jest/globals';
 import { internalError } from '../../../../apiserver/apimachinery/api-error.js';
 import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.js';

@@ -1,4 +1,4 @@
-// Short whole-cluster simulations with fixed seeds; more-seeds.long.test.ts has more. run.ts
+// Short whole-cluster simulations with fixed seeds; more-seeds.gate.test.ts has more. run.ts
 // defines a run and checkers/ the invariants. A failure prints the command that reproduces it, and
 // README.md explains how to interpret it.
 import { describe, expect, it } from '@jest/globals';

@@ -33,7 +33,7 @@ describeWithBrowser('the website', (executablePath) => {
 
   beforeAll(async () => {
     const env = { ...process.env, SITE_BASE_PATH: basePath, SITE_SOURCE_URL: sourceUrl };
-    await promisify(execFile)('npm', ['run', '--silent', 'site'], { cwd: root, env });
+    await promisify(execFile)(process.execPath, ['scripts/build-site.mjs'], { cwd: root, env });
     server = express().use(basePath, express.static(siteDirectory)).listen(0, '127.0.0.1');
     await once(server, 'listening');
     siteUrl = `http://127.0.0.1:${server.address().port}${basePath}/`;

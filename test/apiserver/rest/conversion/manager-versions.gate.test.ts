@@ -1,4 +1,4 @@
-// test/differential/crd-versions.long.test.ts compares these rules with kube-apiserver.
+// test/differential/crd-versions.full.test.ts compares these rules with kube-apiserver.
 import { expect, it } from '@jest/globals';
 import { startCluster } from '../../../../cluster/index.js';
 import { ApiClient } from '../../../support/clients/api-client.js';

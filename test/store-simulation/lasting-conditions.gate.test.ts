@@ -1,4 +1,4 @@
-// One condition of each kind. lasting-conditions.long.test.ts runs them all, with more seeds.
+// One condition of each kind. all-lasting-conditions.gate.test.ts runs them all, with more seeds.
 import { expect, it } from '@jest/globals';
 import { conditions, runLastingCondition } from './lasting-conditions.js';
 

@@ -1,4 +1,4 @@
-// Tests what only the in-process client does. test/contracts/client.test.ts has the rest.
+// Tests what only the in-process client does. test/contracts/client.gate.test.ts has the rest.
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';

@@ -1,5 +1,5 @@
 // Writes of large custom resources yield to the event loop, as those of built-in kinds do (see
-// test/apiserver/rest/write-yielder.test.ts).
+// test/apiserver/rest/write-yielder.gate.test.ts).
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { Verb } from '../../apiserver/kinds/resource.js';

@@ -1,4 +1,4 @@
-// kubectl-commands.long.test.ts compares the successful edits with kubectl's.
+// kubectl-commands.full.test.ts compares the successful edits with kubectl's.
 import { readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';

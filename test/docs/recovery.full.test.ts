@@ -1,5 +1,5 @@
 // The recovery procedures of troubleshoot.md and run-a-server.md, each after its failure.
-// data-recovery.long.test.ts has those in which stored data is at risk.
+// data-recovery.gate.test.ts has those in which stored data is at risk.
 import { describe } from '@jest/globals';
 import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import {

@@ -1,4 +1,4 @@
-// The Raft lab's picture, and plays in real time. lab.long.test.ts has the quick checks.
+// The Raft lab's picture, and plays in real time. lab.gate.test.ts has the quick checks.
 import { beforeAll, expect } from '@jest/globals';
 import type { Lab } from '../../console/lab/lab.js';
 import { formatLink } from '../../console/lab/link.js';

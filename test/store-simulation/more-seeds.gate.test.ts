@@ -1,4 +1,4 @@
-// The second half of the fixed seeds. See simulation.test.ts.
+// The second half of the fixed seeds. See simulation.gate.test.ts.
 import { describe, it } from '@jest/globals';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 

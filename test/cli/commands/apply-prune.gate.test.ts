@@ -1,4 +1,4 @@
-// Tests -l, --prune and --force. test/differential/apply.long.test.ts compares them with kubectl.
+// Tests -l, --prune and --force. test/differential/apply.gate.test.ts compares them with kubectl.
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';

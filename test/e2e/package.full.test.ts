@@ -1,6 +1,6 @@
 // Unpacks the result of `npm pack` into an empty project, without using a registry. Only js-yaml and
 // re2js are linked at first, which shows that the other dependencies are loaded on first use.
-// install.long.test.ts covers real installs.
+// install.full.test.ts covers real installs.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';

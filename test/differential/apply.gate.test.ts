@@ -2,7 +2,7 @@
 // kube-apiserver, and through frontdesk on frontdesk. After each command, both must have printed
 // the same lines and hold the same objects. The cases avoid the differences that
 // docs/guides/apply-manifests.md lists, and the pruning of a Namespace, which no controller would
-// finish on the real server. apply-deletions.long.test.ts includes those differences, and compares
+// finish on the real server. apply-deletions.gate.test.ts includes those differences, and compares
 // only what is deleted.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
