@@ -98,17 +98,8 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   const isAmbiguous = (id: Json | undefined): boolean =>
     id === undefined || [desired, live].some((items) => (items.get(id)?.length ?? 0) > 1);
 
-  const listKeys = field.type.list?.keys ?? [];
-  const identityOf = (item: Json): Json =>
-    listKeys.map(
-      (it) => (isJsonObject(item) ? ownValue(item, it.name) : null) ?? it.default ?? null,
-    );
-  const counterpartsIn = (others: Groups, groups: Groups): Map<Json | undefined, Counterparts> =>
-    new Map(
-      [...groups].map(([id, items]) => [id, pairItems(items, others.get(id) ?? [], identityOf)]),
-    );
-  const previousOfDesired = counterpartsIn(previous, desired);
-  const liveOfDesired = counterpartsIn(live, desired);
+  const previousOfDesired = pairGroups(desired, previous, field);
+  const liveOfDesired = pairGroups(desired, live, field);
   const pairs = lists.desired.map((item) => {
     const id = keyOf(item);
     const occurrence = desired.get(id)?.indexOf(item) ?? 0;
@@ -143,7 +134,7 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
     );
     // Live items beyond those that either manifest has were added by other writers, and stay.
     const managed = new Set(
-      [...liveOfDesired.values(), ...counterpartsIn(live, previous).values()].flat(),
+      [...liveOfDesired.values(), ...pairGroups(previous, live, field).values()].flat(),
     );
     const unmanaged = lists.live.filter((item) => !managed.has(item));
     return { [name]: [...merged, ...unmanaged, { $patch: 'replace' }] };
@@ -162,6 +153,22 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
 
 type Groups = Map<Json | undefined, Json[]>;
 type Counterparts = (Json | undefined)[];
+
+/** Returns, for each merge key of `groups`, the counterparts that its items have in `others`. */
+function pairGroups(
+  groups: Groups,
+  others: Groups,
+  field: Field,
+): Map<Json | undefined, Counterparts> {
+  const listKeys = field.type.list?.keys ?? [];
+  const identityOf = (item: Json): Json =>
+    listKeys.map(
+      (it) => (isJsonObject(item) ? ownValue(item, it.name) : null) ?? it.default ?? null,
+    );
+  return new Map(
+    [...groups].map(([id, items]) => [id, pairItems(items, others.get(id) ?? [], identityOf)]),
+  );
+}
 
 /**
  * Pairs items that have the same merge key: first by their whole identity, such as a port with its
