@@ -27,7 +27,7 @@ import {
 } from '../model/delivery.js';
 import { findFluxInstallation } from '../flux/flux-installation.js';
 import { NotRendered } from '../model/not-rendered.js';
-import { dependenciesOf, targetOf } from '../flux/flux-sources.js';
+import { dependenciesOf, targetOf } from '../flux/flux-references.js';
 import type { RenderedManifest } from '../model/rendering.js';
 
 const maxNesting = 16;

@@ -36,14 +36,8 @@ import type { SourceResolver, Location } from '../model/source-resolver.js';
 import { prepareRelease, type BuildMetadata, type ChartRequest } from '../helm/prepare-release.js';
 import { requireKustomize } from '../overlay/render-overlay.js';
 import { findFluxChart } from './flux-remote-chart.js';
-import {
-  dependenciesOf,
-  describeSource,
-  findLocalSource,
-  locateInSource,
-  targetOf,
-  withinSource,
-} from './flux-sources.js';
+import { dependenciesOf, targetOf } from './flux-references.js';
+import { describeSource, findLocalSource, locateInSource, withinSource } from './flux-sources.js';
 import { locateRemoteChart } from '../helm/locate-remote-chart.js';
 import { describeExclusion, isExcluded } from './flux-exclusions.js';
 import { requireActive } from './flux-kustomization.js';

@@ -41,13 +41,8 @@ import { NotRendered, Suspended } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { readOverlay, type Overlay, type OverlayTree } from '../overlay/overlay.js';
 import { hasManifests, renderOverlay } from '../overlay/render-overlay.js';
-import {
-  dependenciesOf,
-  describeSource,
-  locateInSource,
-  targetOf,
-  withinSource,
-} from './flux-sources.js';
+import { dependenciesOf, targetOf } from './flux-references.js';
+import { describeSource, locateInSource, withinSource } from './flux-sources.js';
 import {
   describeExclusion,
   isBehindLink,

@@ -12,7 +12,8 @@ import { parseTag, parseVersion, splitOciUrl } from '../helm/remote-chart.js';
 import type { ChartVersion, RemoteChart } from '../model/chart.js';
 import type { DeliveryContext } from '../model/delivery.js';
 import { NotPublished, NotRendered } from '../model/not-rendered.js';
-import { findLocalSource, targetOf } from './flux-sources.js';
+import { targetOf } from './flux-references.js';
+import { findLocalSource } from './flux-sources.js';
 
 /** https://fluxcd.io/flux/components/source/ocirepositories/#reference gives the precedence. */
 function versionOfOciRepository(ref: JsonObject | undefined): ChartVersion {

@@ -20,7 +20,7 @@ import { parseScalar, parseValuePath, unescapeValue, withValueAt } from '../helm
 import type { DeliveryContext } from '../model/delivery.js';
 import { isEncrypted } from '../model/encryption.js';
 import { hiddenValueFor } from '../model/hidden-values.js';
-import { readData } from './flux-sources.js';
+import { readData } from './flux-references.js';
 import { NotRendered } from '../model/not-rendered.js';
 
 /** Flux cannot read the values. The message quotes none of them. */

@@ -29,7 +29,7 @@ import { isEncrypted } from '../model/encryption.js';
 import { hiddenValueFor } from '../model/hidden-values.js';
 import type { LikelyMistake } from '../model/not-rendered.js';
 import { toSource, type RenderedManifest, type Target } from '../model/rendering.js';
-import { describeMissingData, readData, targetOf } from './flux-sources.js';
+import { describeMissingData, readData, targetOf } from './flux-references.js';
 import { envsubst, ExpansionLimitError, ExpressionError } from './envsubst.js';
 
 interface Variables {

@@ -19,7 +19,7 @@ import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/di
 import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
 import { isInside } from '../../repository/files/root.js';
-import { targetOf } from '../../repository/flux/flux-sources.js';
+import { targetOf } from '../../repository/flux/flux-references.js';
 import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import type { Tree } from '../../repository/kustomize/tree.js';

@@ -31,7 +31,7 @@ import {
 } from '../../../runtime/collections/collections.js';
 import { describeObject } from '../../report.js';
 import { findStrings, readText } from '../../repository/files/source-files.js';
-import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-sources.js';
+import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-references.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { referenceField } from '../../repository/model/delivery-fields.js';
 import type { Delivery } from '../../repository/model/delivery.js';

@@ -27,7 +27,7 @@ import { quote } from '../../../client/diagnostics/wording.js';
 import { errorMessage } from '../../../runtime/text/error-message.js';
 import { resolveValuesFile, sourcesOf } from '../../repository/argo/argo-application.js';
 import { parseFields, readText, type SourceField } from '../../repository/files/source-files.js';
-import { targetOf } from '../../repository/flux/flux-sources.js';
+import { targetOf } from '../../repository/flux/flux-references.js';
 import { InvalidValues, readValues } from '../../repository/flux/flux-values.js';
 import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
 import {

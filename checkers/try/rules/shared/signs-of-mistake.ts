@@ -2,7 +2,7 @@
 // needs the Secret `db-credentials` may expect the user to create it. One that needs the ConfigMap
 // `setings`, beside the project's own `settings`, has a mistake.
 import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import { generatedSuffix } from '../../../repository/flux/flux-sources.js';
+import { generatedSuffix } from '../../../repository/flux/flux-references.js';
 import { correctTypo, findNameToSuggest } from '../../../suggest-name.js';
 import { isVisibleIn, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';

@@ -127,6 +127,24 @@ function describeBlockedSync(
   });
 }
 
+interface Rejection {
+  readonly error: unknown;
+  readonly message: string;
+}
+
+/** Whether the last rejection of an object is only due to the removal of its substitutes. */
+function followsFromRemoval(object: KubeObject, first: Rejection, last: Rejection): boolean {
+  const complaints = splitComplaints(last.message).map(withoutObject);
+  // A complaint that remains without any substitute has another cause.
+  if (complaints.some((complaint) => first.message.includes(complaint))) return false;
+  const hiddenFields = listHiddenFields(object);
+  // "Required value" is Kubernetes' text for a missing field.
+  return complaints.some(
+    (complaint) =>
+      complaint.includes('Required value') || isAboutHiddenValue(complaint, hiddenFields),
+  );
+}
+
 class ObjectApplier {
   readonly problems: RuleProblem[] = [];
   readonly unapplied: KubeObject[] = [];
@@ -140,32 +158,42 @@ class ObjectApplier {
 
   /** If the substitute of an unknown value is rejected, the object is applied without that field. */
   async apply(object: KubeObject, send: ApplyFunction): Promise<void> {
-    const hiddenFields = listHiddenFields(object);
+    const rejection = await this.#attempt(object, send);
+    if (rejection === undefined) return;
+    if (listHiddenFields(object).length === 0) throw rejection.error;
+    await this.#applyWithoutSubstitutes(object, rejection, send);
+    this.problems.push(
+      problemOf(deliveryFailedRule, {
+        object: this.#trial.nameOfManifest(object),
+        message: `it was rejected: ${rejection.message}`,
+        evidence: hiddenValuePrefix,
+      }),
+    );
+  }
+
+  /** Leaves out the substitutes that the rejection names, and then all of them. */
+  async #applyWithoutSubstitutes(
+    object: KubeObject,
+    first: Rejection,
+    send: ApplyFunction,
+  ): Promise<void> {
+    const attemptWithout = (about?: string): Promise<Rejection | undefined> =>
+      // Safe because a manifest's kind and apiVersion are never encrypted.
+      this.#attempt(withoutHiddenFields(object, about) as KubeObject, send);
+    if ((await attemptWithout(first.message)) === undefined) return;
+    const last = await attemptWithout();
+    if (last === undefined) return;
+    if (!followsFromRemoval(object, first, last)) throw last.error;
+    this.unapplied.push(object);
+  }
+
+  /** Resolves to undefined if the object is accepted. */
+  async #attempt(object: KubeObject, send: ApplyFunction): Promise<Rejection | undefined> {
     try {
       await this.#applyObject(object, send);
+      return undefined;
     } catch (error) {
-      if (hiddenFields.length === 0) throw error;
-      const applyWithout = (about?: string): Promise<void> =>
-        // Safe because a manifest's kind and apiVersion are never encrypted.
-        this.#applyObject(withoutHiddenFields(object, about) as KubeObject, send);
-      await applyWithout(errorMessage(error))
-        .catch(() => applyWithout())
-        .catch((other: unknown) => {
-          const followsFromRemoval = (complaint: string): boolean =>
-            complaint.includes('Required value') || isAboutHiddenValue(complaint, hiddenFields);
-          const complaints = splitComplaints(errorMessage(other)).map(withoutObject);
-          // A complaint that remains without any substitute has another cause.
-          const remains = complaints.some((it) => errorMessage(error).includes(it));
-          if (remains || !complaints.some(followsFromRemoval)) throw other;
-          this.unapplied.push(object);
-        });
-      this.problems.push(
-        problemOf(deliveryFailedRule, {
-          object: this.#trial.nameOfManifest(object),
-          message: `it was rejected: ${errorMessage(error)}`,
-          evidence: hiddenValuePrefix,
-        }),
-      );
+      return { error, message: errorMessage(error) };
     }
   }
 
