@@ -42,6 +42,7 @@ it('each flag that a page mentions exists', () => {
     'prune',
     'short',
     'show-labels',
+    'wine',
   ];
   const known = [
     ...matches(readPage('docs/reference/cli.md'), /--([\w-]+)/g),

@@ -11,6 +11,7 @@ export const readPage = (path: string): string => readFileSync(join(root, path),
 export const allPages = [
   'README.md',
   'CONTRIBUTING.md',
+  'CHANGELOG.md',
   ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
     .map((path) => `docs/${path.replaceAll('\\', '/')}`),
@@ -18,6 +19,8 @@ export const allPages = [
 
 export const handwrittenPages = allPages.filter(
   (path) =>
+    // The changelog names flags and messages that no longer exist.
+    path !== 'CHANGELOG.md' &&
     !/^docs\/(reference\/(cli|feature-gates|metrics|validate-codes)\.md|lessons\/)/.test(path),
 );
 
