@@ -13,7 +13,12 @@ export {
   isSameDirectory,
   syncDataSubdirectory,
 } from './data-dir.js';
-export { listReplacedData, listStagedData } from './replace-member-dir.js';
+export {
+  listReplacedData,
+  listStagedData,
+  replaceMemberDir,
+  withDataDirLock,
+} from './replace-member-dir.js';
 export { BackupDamagedError, BackupRejectedError } from './backup/errors.js';
 export type { RestoreResult, RestoreOptions } from './backup/restore.js';
 export type { RecoverResult } from './recovery/recover.js';

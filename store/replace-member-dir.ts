@@ -17,7 +17,10 @@ import { DataDirError, ensureDirectory, isLockFile, lockDataDir } from './data-d
 const stagingPrefix = 'member.recover-';
 const replacedPrefix = 'member.old-';
 
-/** A restore by 0.11.0 or earlier may have left this directory, which is not known to be complete. */
+/**
+ * A restore by 0.11.0 or earlier may have left this directory, which is not known to be complete.
+ * It is never deleted, because an operator may have given a copy that name.
+ */
 const earlierRestoreName = 'member.restore';
 /** A conversion by 0.11.0 or earlier may have left this one. It is complete if `member` is gone. */
 export const earlierConversionName = 'member.new';
@@ -59,7 +62,6 @@ export async function replaceMemberDir<T>(
   populate: (staging: string) => Promise<T>,
 ): Promise<Replacement<T>> {
   finishReplacement(dataDir);
-  for (const path of listStagedData(dataDir)) fs.rmSync(path, { recursive: true });
   const staging = chooseStagingPath(dataDir, clock.now());
   const result = await fillStaging(staging, populate);
   const member = join(dataDir, 'member');
@@ -70,6 +72,9 @@ export async function replaceMemberDir<T>(
   }
   fs.renameSync(staging, member);
   syncPath(dataDir);
+  // These go last, so that a failure changes nothing, and `populate` may read one of them.
+  for (const path of listPaths(dataDir, (name) => name.startsWith(stagingPrefix)))
+    fs.rmSync(path, { recursive: true });
   ignoreInGit(dataDir);
   return { result, replacedPath };
 }
@@ -119,7 +124,8 @@ export async function withDataDirLock<T>(dataDir: string, work: () => Promise<T>
 function chooseStagingPath(dataDir: string, nowMs: number): string {
   const time = new Date(nowMs).toISOString().replace(/[-:]|\..*/g, '');
   const path = join(dataDir, stagingPrefix + time);
-  return fs.existsSync(replacedPathOf(path)) ? chooseStagingPath(dataDir, nowMs + 1000) : path;
+  const isTaken = fs.existsSync(path) || fs.existsSync(replacedPathOf(path));
+  return isTaken ? chooseStagingPath(dataDir, nowMs + 1000) : path;
 }
 
 /** Leaves the directory complete and durable, or removes it. */

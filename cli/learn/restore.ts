@@ -1,9 +1,15 @@
 // Restores all members from one snapshot. Names, addresses and certificates are preserved, so
 // existing kubeconfigs keep working. docs/guides/back-up-and-restore.md describes `frontdesk recover`.
-import { rename, rm } from 'node:fs/promises';
+import { readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import { restoreBackup, statusOfBackup, type KeyValueStore } from '../../store/index.js';
+import {
+  replaceMemberDir,
+  restoreBackup,
+  statusOfBackup,
+  withDataDirLock,
+  type KeyValueStore,
+} from '../../store/index.js';
 import { systemClock } from '../../runtime/time/clock.js';
 import type { MemberProcess } from './member-process.js';
 import type { RestoreResult } from '../../console/member-link.js';
@@ -40,11 +46,7 @@ export async function restoreAll(
       });
     }
     await Promise.all(members.map((member) => member.stop()));
-    for (const member of members) {
-      const memberDir = join(member.addresses.dataDir, 'member');
-      await rm(memberDir, { recursive: true, force: true });
-      await rename(join(stagingDir(member), 'member'), memberDir);
-    }
+    for (const member of members) await moveRestoredData(member);
   } finally {
     for (const member of members) await rm(stagingDir(member), { recursive: true, force: true });
   }
@@ -58,6 +60,18 @@ export async function restoreAll(
     revision: snapshot.revision + bumpRevision,
     at: restoredAtMs,
   };
+}
+
+async function moveRestoredData(member: MemberProcess): Promise<void> {
+  const { dataDir } = member.addresses;
+  const restored = join(stagingDir(member), 'member');
+  const { replacedPath } = await withDataDirLock(dataDir, () =>
+    replaceMemberDir(dataDir, systemClock, async (staging) => {
+      for (const name of await readdir(restored))
+        await rename(join(restored, name), join(staging, name));
+    }),
+  );
+  if (replacedPath !== undefined) await rm(replacedPath, { recursive: true });
 }
 
 const stagingDir = ({ addresses }: MemberProcess): string => `${addresses.dataDir}.restored`;

@@ -123,8 +123,21 @@ describe('restoreBackup', () => {
     fs.writeFileSync(join(dataDir, 'member.restore/snap/db'), 'partial');
     await expect(openAt(dataDir)).rejects.toThrow('member.restore is from a restore or a recovery');
     expect(await restoreTo(dataDir)).toMatchObject({ revision: 301 });
-    expect(fs.existsSync(join(dataDir, 'member.restore'))).toBe(false);
+    expect(fs.readFileSync(join(dataDir, 'member.restore/snap/db'), 'utf8')).toBe('partial');
     await (await openAt(dataDir)).close();
+  });
+
+  it('deletes what an interrupted one has left only once it has succeeded, and can read it', async () => {
+    const dataDir = join(dir, 'staged');
+    const staged = join(dataDir, 'member.recover-20260131T120000');
+    fs.mkdirSync(staged, { recursive: true });
+    const [intact, damaged] = [join(staged, 'intact.db'), join(dir, 'changed-hash.db')];
+    fs.writeFileSync(intact, whole);
+    fs.writeFileSync(damaged, Buffer.concat([whole.subarray(0, -32), Buffer.alloc(32)]));
+    await expect(restoreTo(dataDir, { file: damaged })).rejects.toThrow(/sha256|hash|checksum/i);
+    expect(fs.readdirSync(staged)).toEqual(['intact.db']);
+    expect(await restoreTo(dataDir, { file: intact })).toMatchObject({ revision: 301 });
+    expect(fs.existsSync(staged)).toBe(false);
   });
 
   it('salvages a database with a wrong checksum, and warns', async () => {
