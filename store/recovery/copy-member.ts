@@ -16,6 +16,7 @@ import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
 import { checkBackendMatchesWal, openOwnBackend } from '../consensus/open-replica.js';
 import { changeMembership, decodeConfChange } from '../consensus/raft/membership.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
+import { isSegmentName } from '../consensus/wal/segments.js';
 import { openExistingWal, type Wal } from '../consensus/wal/wal.js';
 import { ensureDirectory } from '../data-dir.js';
 import { isBbolt } from '../import-etcd/migrate-data-dir.js';
@@ -48,11 +49,11 @@ const databasePattern = /^db(\.generation-\d+|\.snapshot-[0-9a-f]+)?$/;
 /** Leaves only `snap/` in the staging directory. */
 export async function copyMember(member: string, context: CopyContext): Promise<StoreSummary> {
   const { staging } = context;
-  const list = (dir: string, pattern: RegExp): string[] =>
+  const list = (dir: string, matches: (name: string) => boolean): string[] =>
     (fs.existsSync(join(member, dir)) ? fs.readdirSync(join(member, dir)) : [])
-      .filter((name) => pattern.test(name))
+      .filter(matches)
       .map((name) => join(dir, name));
-  const segments = list('wal', /\.wal$/);
+  const segments = list('wal', isSegmentName);
   if (segments.length === 0)
     throw new BackupRejectedError(
       `${member} has no write-ahead log to recover from. Check --data-dir, or name a snapshot with --from`,
@@ -64,7 +65,7 @@ export async function copyMember(member: string, context: CopyContext): Promise<
 
   let log: Wal | undefined;
   try {
-    const names = [...segments, ...list('snap', databasePattern)];
+    const names = [...segments, ...list('snap', (name) => databasePattern.test(name))];
     requireSpace(
       staging,
       names.map((name) => join(member, name)),

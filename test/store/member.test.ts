@@ -86,6 +86,16 @@ describe('a durable member', () => {
     await expect(start()).rejects.toThrow(/log files are missing/);
   });
 
+  it('takes a renamed segment for a missing one', async () => {
+    const first = await start();
+    await put(first, 'a');
+    await first.close();
+    const wal = join(dataDir, 'member', 'wal');
+    const segment = fs.readdirSync(wal).find((name) => name.endsWith('.wal'));
+    fs.renameSync(join(wal, segment), join(wal, 'old.wal'));
+    await expect(start()).rejects.toThrow(/log files are missing/);
+  });
+
   it('rebuilds a missing backend from a WAL that has every write', async () => {
     const first = await start();
     await put(first, 'a');

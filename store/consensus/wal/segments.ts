@@ -22,6 +22,9 @@ interface Segment {
   lastIndex: number;
 }
 
+export const isSegmentName = (name: string): boolean =>
+  /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
+
 export class Segments {
   readonly #disk: WalDisk;
   readonly #segmentBytes: number;
@@ -142,7 +145,7 @@ export class Segments {
   }
 
   #names(): readonly string[] {
-    return this.#disk.list().filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name));
+    return this.#disk.list().filter(isSegmentName);
   }
 
   /** Prepares the last segment for appending. */

@@ -5,6 +5,7 @@ import { scaleToElection } from '../../consensus/limits.js';
 import { DamagedReplica } from '../../consensus/open-replica.js';
 import type { ReplicaStart } from '../../consensus/replica-deps.js';
 import type { Replica } from '../../consensus/replica.js';
+import { isSegmentName } from '../../consensus/wal/segments.js';
 import { StoreError } from '../../errors.js';
 import type { MemberInfo } from '../../member-api.js';
 import { readApplied } from '../../state/state.js';
@@ -52,7 +53,7 @@ const answerTimeoutsMs = { withoutData: 10_000, alone: 3_000, withPeers: 1_000 }
 
 /** @throws BootstrapError if the member refuses to start, or StoreError 'stopped'. */
 export function startReplica(deps: StartDeps): Promise<StartedReplica> {
-  const hasWal = deps.storage?.listWalFiles().some((name) => name.endsWith('.wal')) === true;
+  const hasWal = deps.storage?.listWalFiles().some(isSegmentName) === true;
   return hasWal ? startWithWal(deps) : startWithoutWal(deps);
 }
 
