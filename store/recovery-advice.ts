@@ -10,7 +10,7 @@ export const damagedWalAdvice =
   `${replaceMember}. Otherwise, ${restoreSnapshot}, ` +
   `or keep the database with frontdesk recover --data-dir DIR --from DIR/member/snap/db. ${guide}`;
 
-/** It follows the name of a server. */
+/** The rest of a sentence whose subject is a server. */
 export const olderReleaseAdvice =
   'runs a release of frontdesk that is too old for this one. Upgrade it first: see docs/guides/upgrade-frontdesk.md';
 

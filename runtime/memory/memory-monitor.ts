@@ -97,7 +97,7 @@ export class MemoryMonitor {
     watches.fitLimit(watches.usedBytes + freeBytes, Math.max(maxBytes, minWatchBytes(usage)));
   }
 
-  /** If garbage is what keeps the budget from growing, a later poll finds room. */
+  /** If garbage is what keeps the budget from growing, the poll after the collection raises it. */
   #collectIfWatchesAreRefused(usage: Usage): void {
     const { memory } = this.#deps;
     if (!memory.isAtLeast('short')) this.#hasCollectedForWatches = false;
@@ -138,9 +138,9 @@ export class MemoryMonitor {
     return 'collected';
   }
 
-  /** A burst of new watches can pass the limit slightly, which must not postpone the alarm forever. */
   #hasWatchesToShed(usage: Usage): boolean {
-    return this.#deps.memory.watches.usedBytes > 1.2 * minWatchBytes(usage);
+    const { usedBytes } = this.#deps.memory.watches;
+    return usedBytes > thresholds.shedAboveMinWatchFactor * minWatchBytes(usage);
   }
 
   #shedWatches(usage: Usage): void {

@@ -3,8 +3,8 @@
 const mib = 2 ** 20;
 
 export const thresholds = {
-  // These are results of `fractionOf`. The rest of the limit is for lists and deletions. The gaps
-  // keep the level from flapping, and the monitor from requesting one collection after another.
+  // These are fractions of the range below the limit, whose rest is for lists and deletions. The
+  // gaps keep the level from flapping, and the monitor from requesting one collection after another.
   exhaustedAbove: 0.85,
   /** Above this usage, which includes garbage, a collection must show how much is live. */
   collectAbove: 0.8,
@@ -19,6 +19,12 @@ export const thresholds = {
   minWatchShare: 0.05,
   /** Usage includes garbage, so the watch budget keeps this share more than seems to be free. */
   spareWatchShare: 0.02,
+
+  /**
+   * Watches are shed before writes are rejected only above this multiple of their minimum. A burst
+   * of new watches can pass the minimum slightly, which must not postpone the alarm forever.
+   */
+  shedAboveMinWatchFactor: 1.2,
 
   // These are fractions of a container's whole limit.
   /** Below this usage, the room that a full container keeps free covers any fragmentation. */

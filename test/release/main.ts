@@ -26,7 +26,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const importFile = (directory, path) => import(pathToFileURL(join(directory, path)).href);
 
 /** These compare the release's pages with its own source, so they say nothing about this build. */
-const testsOfSource = ['configuration-files', 'facts', 'generated', 'links'];
+const testsOfSource = /\/(configuration-files|facts|generated|links)\./;
 
 function extractRelease(directory) {
   const archive = execFileSync('git', ['archive', lastRelease], { cwd: root, maxBuffer: 1 << 28 });
@@ -63,11 +63,14 @@ function installCurrentPackage(directory) {
 }
 
 function selectTests(directory, filters) {
-  const testsOfPages = readdirSync(join(directory, 'test/docs'))
-    .filter((name) => name.endsWith('.test.ts'))
-    .filter((name) => !testsOfSource.includes(name.replace('.test.ts', '')))
-    .map((name) => `test/docs/${name}`);
-  const files = ['test/e2e/readme.test.ts', ...testsOfPages];
+  const listTests = (folder) =>
+    readdirSync(join(directory, folder))
+      .filter((name) => name.endsWith('.test.ts'))
+      .map((name) => `${folder}/${name}`);
+  const files = [
+    ...listTests('test/e2e').filter((file) => file.startsWith('test/e2e/readme.')),
+    ...listTests('test/docs').filter((file) => !testsOfSource.test(file)),
+  ];
   if (filters.length === 0) return files;
   return filters.flatMap((filter) => {
     const matching = files.filter((file) => file.includes(filter));
