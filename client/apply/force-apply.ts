@@ -57,11 +57,17 @@ async function rejectLossOfData(
 async function describeLoss(client: ApiClient, live: KubeObject): Promise<string | undefined> {
   if (isNamespace(live)) return 'deletes all objects in it';
   if (isCrd(live)) return (await hasObjects(client, live)) ? 'deletes all its objects' : undefined;
+  if (deletesItsClaims(live)) return "deletes its claims, and can delete their volumes' data";
   const isBound =
     (live.kind === 'PersistentVolumeClaim' && getString(live, 'spec', 'volumeName') !== '') ||
     (live.kind === 'PersistentVolume' && getString(live, 'spec', 'claimRef', 'uid') !== '');
   return live.apiVersion === 'v1' && isBound ? "can delete the volume's data" : undefined;
 }
+
+const deletesItsClaims = (live: KubeObject): boolean =>
+  live.kind === 'StatefulSet' &&
+  getString(live, 'spec', 'persistentVolumeClaimRetentionPolicy', 'whenDeleted') === 'Delete' &&
+  getObjects(live, 'spec', 'volumeClaimTemplates').length > 0;
 
 /** Without a served version, the objects cannot be listed, and may exist. */
 async function hasObjects(client: ApiClient, crd: KubeObject): Promise<boolean> {

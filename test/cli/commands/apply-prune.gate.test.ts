@@ -560,11 +560,30 @@ describe('apply --force with an object that holds data', () => {
       resources: { requests: { storage: 1 } },
     },
   });
+  const statefulSet = (whenDeleted: string, accessMode: string) => ({
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'db' },
+    spec: {
+      selector: { matchLabels: { app: 'db' } },
+      template: {
+        metadata: { labels: { app: 'db' } },
+        spec: { containers: [{ name: 'db', image: 'db' }] },
+      },
+      persistentVolumeClaimRetentionPolicy: { whenDeleted },
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim(accessMode).spec }],
+    },
+  });
   const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w' } };
   const clusterWidgets = { ...widgets, spec: { ...widgets.spec, scope: 'Cluster' } };
 
   it.each([
     ['a bound claim', [claim('ReadWriteOnce')], claim('ReadWriteMany')],
+    [
+      'a StatefulSet that deletes its claims',
+      [statefulSet('Delete', 'ReadWriteOnce')],
+      statefulSet('Delete', 'ReadWriteMany'),
+    ],
     ['a Namespace', [namespace('shop')], namespace('shop', { resourceVersion: '1' })],
     ['a CRD with objects', [widgets, widget], clusterWidgets],
   ])('does not delete %s', async (_case, objects, changed) => {
@@ -576,6 +595,14 @@ describe('apply --force with an object that holds data', () => {
     });
     const { uid, deletionTimestamp } = (await cli.client().get(changed)).metadata;
     expect([uid, deletionTimestamp]).toEqual([before.metadata.uid, undefined]);
+  });
+
+  it('replaces a StatefulSet that retains its claims', async () => {
+    await apply([statefulSet('Retain', 'ReadWriteOnce')]);
+    const changed = statefulSet('Retain', 'ReadWriteMany');
+    expect((await apply([changed], '--force')).code).toBe(0);
+    const [template] = (await cli.client().get(changed)).spec.volumeClaimTemplates;
+    expect(template.spec.accessModes).toEqual(['ReadWriteMany']);
   });
 
   it('replaces a CRD without objects', async () => {
