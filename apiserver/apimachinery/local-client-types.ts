@@ -25,7 +25,11 @@ export interface ObjectLike {
 
 /** Identifies one object, by name or by the object itself. */
 export type ObjectRef =
-  | (KindRef & { readonly name: string; readonly metadata?: never })
+  | (KindRef & {
+      readonly name: string;
+      readonly uid?: string | undefined;
+      readonly metadata?: never;
+    })
   | ObjectLike;
 
 /** An object as returned by the server. The result of a dry run has no resourceVersion. */
@@ -274,7 +278,7 @@ export interface LocalClient<Default = KubeObject> {
     options?: ApplyOptions & SubresourceOptions,
   ): Promise<Stored<T>>;
   /**
-   * Deletes an object.
+   * Deletes an object. A `uid` beside the `name`, as in an OwnerReference, is a precondition.
    *
    * @returns the object if finalizers or a grace period delay its removal, otherwise undefined.
    * @throws ApiError 404 if the object does not exist, or 409 if a precondition fails.

@@ -5,6 +5,7 @@ import { deduplicate } from '../../runtime/collections/deduplicate.js';
 import { formatOptionValue } from '../../runtime/options/option-validation.js';
 import { badRequest } from '../apimachinery/api-error.js';
 import type {
+  DeleteOptions,
   KindRef,
   LocalClient,
   ObjectRef,
@@ -61,7 +62,7 @@ export const publicClient = (client: LocalClient): LocalClient => ({
   async delete(ref, ...rest) {
     checkRef('client.delete()', ref);
     checkOptions('client.delete()', rest, optionTypes.delete);
-    return client.delete(ref, ...rest);
+    return client.delete(ref, withUidOf(ref, ...rest));
   },
   async deleteCollection(kind, ...rest) {
     checkCollectionCall('deleteCollection', kind, rest);
@@ -117,6 +118,14 @@ function checkOptionsWithSubresource(method: Method, rest: readonly unknown[]): 
 function checkCollectionCall(method: Method, kind: KindRef, rest: readonly unknown[]): void {
   checkKind(`client.${method}()`, kind);
   checkOptions(`client.${method}()`, rest, optionTypes[method]);
+}
+
+/** A stale OwnerReference must not delete a later object that has the same name. */
+function withUidOf(ref: ObjectRef, options: DeleteOptions = {}): DeleteOptions {
+  const refUid = ref.metadata === undefined && 'uid' in ref ? ref.uid : undefined;
+  if (typeof refUid !== 'string' || refUid === '') return options;
+  const uid = options.preconditions?.uid ?? refUid;
+  return { ...options, preconditions: { ...options.preconditions, uid } };
 }
 
 /** As in kubectl, a whole object may have no unknown field. */

@@ -317,6 +317,17 @@ describe.each(Object.entries(clients))('%s', (title, clientFor) => {
     });
   });
 
+  it('delete with a plain ref that has a uid spares a later object of that name', async () => {
+    const { uid } = (await client.create(map('a'))).metadata;
+    const ref = { ...configMaps, name: 'a', uid };
+    await client.delete(ref);
+    const { metadata } = await client.create(map('a'));
+    const preconditions = { resourceVersion: metadata.resourceVersion };
+    await expect(client.delete(ref)).rejects.toMatchObject({ code: 409 });
+    await expect(client.delete(ref, { preconditions })).rejects.toMatchObject({ code: 409 });
+    expect((await client.get(map('a'))).metadata.uid).toBe(metadata.uid);
+  });
+
   describe('a call with a mistaken argument', () => {
     const ref = { ...configMaps, name: 'a' };
     const changed = map('a', { x: '2' });
