@@ -12,6 +12,7 @@ import { nameOf } from '../../apiserver/object-client/target.js';
 import type { WatchedCollection } from '../../client/list-watch/list-and-watch.js';
 import { watchStates } from '../../client/list-watch/watch-states.js';
 import { toMs } from './durations.js';
+import { returnsLookup } from './returns-lookup.js';
 import type { Waits } from './wait-types.js';
 
 interface Cluster {
@@ -85,16 +86,9 @@ const fromAssertion =
   <T>(assertion: (object: T) => unknown) =>
   async (object: T): Promise<true | string> => {
     const result = await assertion(object);
-    const passes = result === undefined ? !returnsField(assertion) : Boolean(result);
+    const passes = result === undefined ? !returnsLookup(assertion) : Boolean(result);
     return passes || `: the function returned ${inspect(result)}`;
   };
-
-/** Matches the end of `(o) => o.status?.ready` and of `(o) => { return o.items[0]; }`. */
-const fieldAtEnd = /(?:\.[\w$]+|\])$|\{\s*return\b[^;{}]*(?:\.[\w$]+|\]);?\s*\}$/;
-
-/** Whether the function's result is a field. That of an assertion is a call's, or it has none. */
-const returnsField = (assertion: (object: never) => unknown): boolean =>
-  fieldAtEnd.test(String(assertion));
 
 /** Errors of test frameworks can come from another realm, so `instanceof` would miss them. */
 const errorToReason = (error: unknown): string =>

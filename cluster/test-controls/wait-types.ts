@@ -23,7 +23,8 @@ export interface Waits {
   ): Promise<Stored<T>>;
   /**
    * Waits until the object exists and `assertion` passes, and returns it. The function fails if it
-   * throws, or returns a falsy value or a missing field. One that returns nothing passes.
+   * throws or returns a falsy value. `undefined` passes, unless the function is a single lookup
+   * such as `(o) => o.status?.ready`. For other conditions, use `until`.
    * @param timeoutMs The time to wait. Default: 4 seconds.
    * @throws Error on timeout, with the assertion's last message and the report of `until`.
    * @example

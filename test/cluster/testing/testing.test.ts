@@ -179,6 +179,8 @@ describe('the waits of testCluster', () => {
     ['null', ({ data }) => data.count.match(/1/)],
     ["''", ({ data }) => data.count.slice(1)],
     ['undefined', (object) => object.status?.readyReplicas],
+    ['undefined', (object) => object.status?.conditions?.some(({ type }) => type === 'Ready')],
+    ['undefined', ({ status }) => status],
     ['undefined', async ({ data }) => data['ready']],
     [
       'undefined',
