@@ -18,6 +18,6 @@ export const reportFlag = {
 function holdsOtherContents(path: string): boolean {
   if (/\.html?$/i.test(path) || !existsSync(path)) return false;
   const stats = statSync(path);
-  if (!stats.isFile()) return !stats.isDirectory();
+  if (!stats.isFile()) return false;
   return stats.size > 0 && !readFileSync(path, 'latin1').startsWith('<!doctype html>');
 }

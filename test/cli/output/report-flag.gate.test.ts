@@ -1,3 +1,4 @@
+import { devNull } from 'node:os';
 import { expect, it } from '@jest/globals';
 import { reportFlag } from '../../../cli/output/report-flag.js';
 import { useFiles } from '../../support/use-files.js';
@@ -17,4 +18,8 @@ it.each(['try', 'test-controller'])(
 it.each(['new', 'empty', 'earlier', 'any.html'])('--report accepts the file %s', (name) => {
   useFiles({ empty: '', earlier: '<!doctype html>\n', 'any.html': 'text' });
   expect(reportFlag.parse(name)).toBe(name);
+});
+
+it('--report accepts a device, as /dev/stdout is in a terminal', () => {
+  expect(reportFlag.parse(devNull)).toBe(devNull);
 });
