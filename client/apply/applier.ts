@@ -135,7 +135,7 @@ export class Applier {
     return { namespace, line };
   }
 
-  /** The client stands in for the server where that lacks an earlier object of the set. */
+  /** A dry run stores nothing, so an object that needs an earlier one is checked offline. */
   async #applyInServerDryRun(target: Target, checkOffline?: CheckOffline): Promise<string> {
     const { object, label } = target;
     const crd = this.#crdOf(object);
