@@ -10,7 +10,7 @@
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../runtime/time/clock.js';
-import { ignoreInGit } from '../runtime/files/git-ignore.js';
+import { ignoreInGit, writtenNames } from '../runtime/files/git-ignore.js';
 import { syncIfPossible, syncPath, syncTree } from '../runtime/files/sync-path.js';
 import { DataDirError, ensureDirectory, isLockFile, lockDataDir } from './data-dir.js';
 
@@ -75,7 +75,7 @@ export async function replaceMemberDir<T>(
   // These go last, so that a failure changes nothing, and `populate` may read one of them.
   for (const path of listPaths(dataDir, (name) => name.startsWith(stagingPrefix)))
     fs.rmSync(path, { recursive: true });
-  ignoreInGit(dataDir);
+  ignoreInGit(dataDir, writtenNames.store);
   return { result, replacedPath };
 }
 

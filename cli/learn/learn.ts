@@ -27,8 +27,11 @@ import {
 import { runControlCommand } from './control-commands.js';
 import type { ListedMember, MemberState } from '../../console/events.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
-import { ignoreInGit } from '../../runtime/files/git-ignore.js';
-import { checkReplaceable } from '../../cluster/server/certs/replaceable-kubeconfig.js';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
+import {
+  checkReplaceable,
+  withUserEntries,
+} from '../../cluster/server/certs/replaceable-kubeconfig.js';
 
 const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;
@@ -66,7 +69,7 @@ async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promi
     dataDirFlag === undefined
       ? await mkdtemp(join(tmpdir(), 'frontdesk-learn-'))
       : resolve(dataDirFlag);
-  await checkReplaceable(join(dir, 'kubeconfig'), 'choose another --data-dir');
+  await checkReplaceable(join(dir, 'kubeconfig'), dir, 'choose another --data-dir');
   ensureDirectory(dir, 0o777);
   const cleanups: (() => Promise<void> | void)[] = [];
   if (dataDirFlag === undefined) cleanups.push(() => rm(dir, removal));
@@ -109,7 +112,7 @@ async function startLearnCluster(
   const members = await createMembers(dir, count, serverFlags, (member, state) => {
     consoleServer?.publish({ type: 'state', at: systemClock.now(), member, state });
   });
-  ignoreInGit(dir);
+  ignoreInGit(dir, [...writtenNames.learn, ...writtenNames.kubeconfig]);
   cleanups.push(async () => {
     await Promise.all(members.map((member) => member.stop()));
   });
@@ -328,7 +331,9 @@ async function writeKubeconfig(
   const text = await readFile(join(first.addresses.dataDir, 'kubeconfig'), 'utf8');
   const path = join(dir, 'kubeconfig');
   const memberAddress = `127.0.0.1:${first.addresses.securePort}`;
-  await writeFile(path, text.replaceAll(memberAddress, `127.0.0.1:${port}`), { mode: 0o600 });
+  const proxied = text.replaceAll(memberAddress, `127.0.0.1:${port}`);
+  const edits = await checkReplaceable(path, dir);
+  await writeFile(path, withUserEntries(proxied, edits), { mode: 0o600 });
   return path;
 }
 

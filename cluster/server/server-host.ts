@@ -11,7 +11,7 @@ import { readCredentials } from './certs/credential-files.js';
 import { checkReplaceable } from './certs/replaceable-kubeconfig.js';
 import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.js';
 import { openTransport } from './storage-backend/peer-transport.js';
-import { ignoreInGit } from '../../runtime/files/git-ignore.js';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
 
 export type ApiListener = Pick<Listener, 'port' | 'reloadTls' | 'drain' | 'close'>;
 
@@ -47,7 +47,7 @@ export const nodeHost: ServerHost = {
         ]),
       ],
     });
-    if (writtenDir !== undefined) ignoreInGit(writtenDir);
+    if (writtenDir !== undefined) ignoreInGit(writtenDir, writtenNames.pki);
     return pki;
   },
   openCaBundle,

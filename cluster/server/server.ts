@@ -82,7 +82,7 @@ export async function startServer(
     serverDeps.log('settings are ignored', { settings: config.ignoredSettings.join(' ') });
   // An invalid file is reported before the store is opened.
   if (config.kubeconfigPath !== undefined)
-    await serverDeps.host.checkKubeconfigReplaceable(config.kubeconfigPath);
+    await serverDeps.host.checkKubeconfigReplaceable(config.kubeconfigPath, config.dataDir);
   const credentials = await serverDeps.host.readCredentials(config);
   const admissionSetup = await loadAdmissionSetup(config);
   const { controllers, simulation } = await selectControllers(config, serverDeps);

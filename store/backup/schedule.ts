@@ -7,7 +7,7 @@ import type { Clock } from '../../runtime/time/clock.js';
 import { ensureDirectory } from '../data-dir.js';
 import type { NodeSnapshot } from '../member-api.js';
 import { partSuffix, saveSnapshot, type SaveResult } from './save.js';
-import { ignoreInGit } from '../../runtime/files/git-ignore.js';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
 
 export interface SnapshotSchedule {
   readonly intervalMs: number;
@@ -112,7 +112,7 @@ export class SnapshotScheduler {
       const snapshot = await this.#deps.snapshot();
       const name = formatName(clock.now(), snapshot.revision);
       const { sizeBytes } = await this.#save(name, snapshot);
-      ignoreInGit(directory);
+      ignoreInGit(directory, writtenNames.snapshots);
       this.#status = {
         ...this.#status,
         lastSuccessMs: clock.now(),

@@ -26,7 +26,7 @@ import type { Target } from './start/start-inputs.js';
 import { startReplica } from './start/start-replica.js';
 import { scheduler } from '../../runtime/scheduler/scheduler.js';
 import { removePartialSnapshots } from '../backup/schedule.js';
-import { ignoreInGit } from '../../runtime/files/git-ignore.js';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
 
 /**
  * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are
@@ -46,7 +46,7 @@ export async function openMember(options: MemberOptions): Promise<Member> {
       if (settings.waitsForDisk) syncDataSubdirectory(dataDir, 'member');
     }
     const { member, target } = await buildMember(settings, unlock);
-    if (dataDir !== undefined) ignoreInGit(dataDir);
+    if (dataDir !== undefined) ignoreInGit(dataDir, writtenNames.store);
     const stop = (): void => {
       void member.close();
     };

@@ -5,7 +5,7 @@ import { servingSans } from '../../../apiserver/pki/serving-sans.js';
 import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
 import type { Config } from '../../flags/config.js';
 import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { ignoreInGit } from '../../../runtime/files/git-ignore.js';
+import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.js';
 
 /** Never overwrites an existing certificate or key. */
 export async function fillCertDir(config: Config): Promise<void> {
@@ -18,5 +18,5 @@ export async function fillCertDir(config: Config): Promise<void> {
     nowMs: systemTimeMs(),
     paths: certDirFiles,
   });
-  ignoreInGit(dirname(certDirFiles.key));
+  ignoreInGit(dirname(certDirFiles.key), writtenNames.certDir);
 }

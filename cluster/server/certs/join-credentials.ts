@@ -11,7 +11,7 @@ import type { Config } from '../../flags/config.js';
 import type { Log, LogMessage } from '../logger.js';
 import type { Clock } from '../../../runtime/time/clock.js';
 import { dayMs } from '../../../runtime/time/time-units.js';
-import { ignoreInGit } from '../../../runtime/files/git-ignore.js';
+import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.js';
 
 export type CaAnswer =
   | { readonly type: 'ca'; readonly ca: KeyPair }
@@ -48,7 +48,7 @@ export async function receiveCa(
   if (answer.type === 'ca') await saveReceivedCa(directory, answer.ca);
   else warn('this member has a new CA', answer.reason);
   // The key stays even if the join then fails.
-  ignoreInGit(dataDir);
+  ignoreInGit(dataDir, writtenNames.pki);
 }
 
 /** Compares keys, because a CA's certificate changes when it is extended. */

@@ -1,16 +1,16 @@
 // Writes the admin kubeconfig at startup and whenever the CA bundle changes. A cluster without a
 // data directory gets a temporary file on demand.
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/text/error-message.js';
-import { writeKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
+import { readKubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
+import { clusterName, writeKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import type { Config } from '../../flags/config.js';
-import { ignoreInGit, writeGitIgnore } from '../../../runtime/files/git-ignore.js';
+import { ignoreInGit, literalName } from '../../../runtime/files/git-ignore.js';
 import type { Kubeconfigs } from './kubeconfigs.js';
-import { checkReplaceable } from './replaceable-kubeconfig.js';
+import { checkReplaceable, withUserEntries } from './replaceable-kubeconfig.js';
 
 /**
  * Returns the path to write to. An in-memory server does not lock the data directory, so the
@@ -27,8 +27,8 @@ export async function resolveKubeconfigPath(
 ): Promise<string | undefined> {
   if (kubeconfigPath === undefined) return undefined;
   if (!inMemory || isKubeconfigExplicit) return resolve(kubeconfigPath);
-  const text = await readFile(kubeconfigPath, 'utf8').catch(() => '');
-  const [, url = ''] = /^ +server: (\S+)$/m.exec(text) ?? [];
+  const existing = await readKubeconfig(kubeconfigPath).catch(() => undefined);
+  const url = existing?.clusters.get(clusterName)?.server ?? '';
   const belongsToOtherServer =
     url !== ownUrl && URL.canParse(url) && (await isListening(new URL(url)));
   return resolve(
@@ -59,16 +59,17 @@ export async function saveKubeconfig(
 ): Promise<void> {
   if (path === undefined) return;
   // Other programs add entries to the file that $KUBECONFIG names, also while the server runs.
-  const { namespace } = await checkReplaceable(path);
+  const edits = await checkReplaceable(path, dataDir);
   const directory = dirname(path);
   const isNewDirectory = !existsSync(directory);
   try {
-    await writeKubeconfig(path, kubeconfigs.forAdmin(namespace));
+    await writeKubeconfig(path, withUserEntries(kubeconfigs.forAdmin(edits.namespace), edits));
   } catch (cause) {
     throw new Error(`cannot write the kubeconfig ${path}: ${errorMessage(cause)}`, { cause });
   }
-  if (isNewDirectory) writeGitIgnore(directory);
-  else if (dataDir !== undefined && directory === resolve(dataDir)) ignoreInGit(directory);
+  const name = literalName(basename(path));
+  if (isNewDirectory || (dataDir !== undefined && directory === resolve(dataDir)))
+    ignoreInGit(directory, [name, `${name}.*.new`]);
 }
 
 /** The kubeconfig of a library cluster. It is written to a temporary directory on first use. */

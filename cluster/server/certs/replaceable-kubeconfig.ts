@@ -1,7 +1,10 @@
-// Decides whether a server may replace a file with its admin kubeconfig.
+// Decides whether a server may replace a file with its admin kubeconfig, and what it keeps.
 import { readFile, stat } from 'node:fs/promises';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { resolve } from 'node:path';
+import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { parseKubeconfig, type Kubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
 import { adminUserName, clusterName } from '../../../apiserver/pki/kubeconfig.js';
 import { UsageError } from '../../../runtime/options/flag-parser.js';
@@ -9,15 +12,23 @@ import { UsageError } from '../../../runtime/options/flag-parser.js';
 const maxKubeconfigBytes = 16 * 2 ** 20;
 const maxListedEntries = 3;
 
+/** What the user has set in a kubeconfig that a server wrote. */
+export interface UserEdits {
+  /** The default namespace of the server's context. */
+  readonly namespace?: string | undefined;
+  /** The whole file, if it has entries of the user's. */
+  readonly document?: JsonObject;
+}
+
 /**
- * Accepts a file that is absent, is empty, or has only the entries that a server writes. Resolves to
- * the default namespace that the user has set in it.
- * @throws UsageError if replacing the file would lose anything else.
+ * Accepts a file that is absent, is empty, or was written by a server.
+ * @throws UsageError for any other file.
  */
 export async function checkReplaceable(
   path: string,
+  dataDir: string | undefined,
   advice = 'name a new file with --kubeconfig',
-): Promise<{ readonly namespace?: string }> {
+): Promise<UserEdits> {
   const refuse = (problem: string): UsageError =>
     new UsageError(
       `the kubeconfig would replace ${path}, which ${problem}; ${advice}, or rename that one`,
@@ -30,22 +41,47 @@ export async function checkReplaceable(
   const bytes = await readFile(path);
   // A power loss can leave the server's own file filled with zeros.
   if (bytes.every((byte) => byte <= 0x20)) return {};
-  const config = parseIfKubeconfig(bytes, path);
-  if (config === undefined) throw refuse("is not frontdesk's kubeconfig");
-  const foreign = listForeignEntries(config).slice(0, maxListedEntries);
-  if (foreign.length > 0)
-    throw refuse(`has entries that are not frontdesk's (${foreign.join(', ')})`);
+  const parsed = parseIfKubeconfig(bytes, path);
+  if (parsed === undefined) throw refuse("is not frontdesk's kubeconfig");
+  const { config, document } = parsed;
   const namespace = config.contexts.get(clusterName)?.namespace;
-  return namespace === undefined ? {} : { namespace };
+  const foreign = listForeignEntries(config).slice(0, maxListedEntries);
+  if (foreign.length === 0) return { namespace };
+  const isInDataDir = dataDir !== undefined && resolve(path) === resolve(dataDir, 'kubeconfig');
+  // Elsewhere, a file with several clusters is the user's, and its entries may be another server's.
+  const isOwn = isInDataDir || (config.clusters.size === 1 && config.users.has(adminUserName));
+  if (isOwn && config.clusters.has(clusterName)) return { namespace, document };
+  throw refuse(`has entries that are not frontdesk's (${foreign.join(', ')})`);
 }
 
-function parseIfKubeconfig(bytes: Buffer, path: string): Kubeconfig | undefined {
+/** Adds the user's entries and current context to the kubeconfig that a server has generated. */
+export function withUserEntries(generated: string, { document }: UserEdits): string {
+  if (document === undefined) return generated;
+  // Safe because the generated text is one kubeconfig.
+  const own = readDocuments(Buffer.from(generated), 'kubeconfig')[0]?.value as JsonObject;
+  const merge = (list: string, ownName: string): JsonObject[] => [
+    ...getObjects(own, list),
+    ...getObjects(document, list).filter(({ name }) => name !== ownName),
+  ];
+  return stringifyYaml({
+    ...own,
+    ...document,
+    clusters: merge('clusters', clusterName),
+    users: merge('users', adminUserName),
+    contexts: merge('contexts', clusterName),
+  });
+}
+
+function parseIfKubeconfig(
+  bytes: Buffer,
+  path: string,
+): { readonly config: Kubeconfig; readonly document: JsonObject } | undefined {
   try {
     // The parser accepts any object, and skips further documents.
-    const [first, ...others] = readDocuments(bytes, path).map(({ value }) => value);
-    const isKubeconfig =
-      isJsonObject(first) && first['apiVersion'] === 'v1' && first['kind'] === 'Config';
-    return isKubeconfig && others.length === 0 ? parseKubeconfig(bytes, path) : undefined;
+    const [document, ...others] = readDocuments(bytes, path).map(({ value }) => value);
+    if (!isJsonObject(document) || others.length > 0) return undefined;
+    const isKubeconfig = document['apiVersion'] === 'v1' && document['kind'] === 'Config';
+    return isKubeconfig ? { config: parseKubeconfig(bytes, path), document } : undefined;
   } catch {
     return undefined;
   }

@@ -1,7 +1,7 @@
 // Asks git what it would stage after frontdesk has written into a project.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { startCluster } from '../../../cluster/index.js';
 import { ignoreInGit } from '../../../runtime/files/git-ignore.js';
 import { startStore } from '../../../store/start-store.js';
@@ -61,16 +61,38 @@ it('snapshots, and the directories that are restored from them, are hidden', asy
   expect(listUntracked()).toEqual([]);
 });
 
-it("in a project's own directory, only the keys and the store are hidden", async () => {
-  useProject({ '.gitignore': 'dist\n', 'fixtures/client/a.json': '', 'snapshots/a.png': '' });
+it("in a project's own directory, frontdesk's names are appended once", async () => {
+  const files = ['fixtures/client/a.json', 'member.ts', 'pki/mine.key', 'snapshots/a.png'];
+  useProject({ '.gitignore': 'dist', ...Object.fromEntries(files.map((name) => [name, ''])) });
   await run({ dataDir: '.' });
-  expect(listUntracked()).toEqual([
-    '.gitignore',
-    'fixtures/client/a.json',
-    'kubeconfig',
-    'snapshots/a.png',
-  ]);
-  expect(readFileSync('.gitignore', 'utf8')).toBe('dist\n');
+  expect(listUntracked()).toEqual(['.gitignore', ...files]);
+  const text = readFileSync('.gitignore', 'utf8');
+  expect(text).toMatch(/^dist\n#/);
+  await run({ dataDir: '.', kubeconfig: 'admin [1].yaml' });
+  expect(listUntracked()).toEqual(['.gitignore', ...files]);
+  expect(readFileSync('.gitignore', 'utf8').replace(/^\/admin.*\n/gm, '')).toBe(text);
+});
+
+it("a data directory with a user's file hides everything else", async () => {
+  useProject({ 'data/.gitkeep': '' });
+  await run({ dataDir: 'data' });
+  expect(listUntracked()).toEqual(['data/.gitignore', 'data/.gitkeep']);
+});
+
+it("snapshots in a project's own directory are hidden, and its pki is not", async () => {
+  useProject({ 'pki/ca.crt': '' });
+  const cluster = await startCluster({ dataDir: 'data', snapshotDir: '.', snapshotInterval: '1h' });
+  await until(() => readdirSync('.').some((name) => name.endsWith('.db')));
+  await cluster.stop();
+  expect(listUntracked()).toEqual(['.gitignore', 'pki/ca.crt']);
+});
+
+it('ignoreInGit warns if it cannot write', () => {
+  useFiles({ 'data/.gitignore/file': '' });
+  const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  ignoreInGit('data', ['kubeconfig']);
+  expect(warn.mock.calls[0][0]).toContain('cannot update');
+  warn.mockRestore();
 });
 
 it.each([
@@ -78,9 +100,10 @@ it.each([
   ['member-1/kubeconfig members.json lesson-encryption.json page.json', true],
   ['apiserver.crt apiserver.key .DS_Store', true],
   ['kubeconfig README.md', false],
+  ['kubeconfig pki/mine.key', false],
   ['kubeconfig fixtures/pod.yaml', false],
 ])('ignoreInGit on a directory with %s hides all of it: %s', (names, isHidden) => {
   useFiles(Object.fromEntries(names.split(' ').map((name) => [`data/${name}`, ''])));
-  ignoreInGit('data');
-  expect(readdirSync('data').includes('.gitignore')).toBe(isHidden);
+  ignoreInGit('data', ['kubeconfig']);
+  expect(readFileSync('data/.gitignore', 'utf8').endsWith('\n*\n')).toBe(isHidden);
 });

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { request } from 'node:https';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { parseKubeconfig, readKubeconfig } from '../../../../apiserver/kubeconfig/kubeconfig.js';
 import { writePrivate } from '../../../../apiserver/pki/pki.js';
 import { parseFlags } from '../../../../cluster/flags/config.js';
 import { startServer, type RunningServer } from '../../../../cluster/server/server.js';
@@ -100,18 +101,37 @@ it('does not replace a directory, and startCluster names its option', async () =
   });
 });
 
-it("does not replace the data directory's file once another program has added to it", async () => {
+const devContext = '- {name: dev, context: {cluster: frontdesk, user: frontdesk-admin}}\n';
+const withDevContext = (text: string): string =>
+  text
+    .replace('contexts:\n', `contexts:\n${devContext}`)
+    .replace('current-context: frontdesk', 'current-context: dev');
+const withProdCluster = (text: string): string =>
+  text.replace(
+    'clusters:\n',
+    'clusters:\n- {name: prod, cluster: {server: "https://127.0.0.1:1"}}\n',
+  );
+
+it("keeps the user's entries and current context in the data directory's file", async () => {
   const dataDir = join(tempDir, 'added');
   const path = join(dataDir, 'kubeconfig');
-  const { kubeconfigs } = await start(`--data-dir=${dataDir}`, '--in-memory');
-  const text = kubeconfigs.forAdmin().replace('users:\n', 'users:\n- name: kind-kind\n');
-  await writeFile(path, text);
-  await expect(saveKubeconfig(path, kubeconfigs, { dataDir })).rejects.toThrow('"kind-kind"');
-  await expect(start(`--data-dir=${dataDir}`)).rejects.toThrow('"kind-kind"');
-  expect([await readFile(path, 'utf8'), existsSync(join(dataDir, 'member'))]).toEqual([
-    text,
-    false,
-  ]);
+  const first = await start(`--data-dir=${dataDir}`, '--in-memory');
+  await writeFile(path, withProdCluster(withDevContext(first.kubeconfigs.forAdmin('shop'))));
+  await first.stop();
+  const next = await start(`--data-dir=${dataDir}`);
+  const expected = withProdCluster(withDevContext(next.kubeconfigs.forAdmin('shop')));
+  expect(await readKubeconfig(path)).toEqual(parseKubeconfig(Buffer.from(expected), path));
+});
+
+it('keeps a context in another file that it wrote, and refuses one with several clusters', async () => {
+  const path = join(tempDir, 'named');
+  const { kubeconfigs } = await start('--in-memory', `--kubeconfig=${path}`);
+  const save = () => saveKubeconfig(path, kubeconfigs, { dataDir: tempDir });
+  await writeFile(path, withDevContext(kubeconfigs.forAdmin()));
+  await save();
+  expect([...(await readKubeconfig(path)).contexts.keys()]).toEqual(['frontdesk', 'dev']);
+  await writeFile(path, withProdCluster(kubeconfigs.forAdmin()));
+  await expect(save()).rejects.toThrow('cluster "prod"');
 });
 
 it('replaces an empty file, and then its own, whose namespace it keeps', async () => {
