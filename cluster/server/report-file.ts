@@ -1,6 +1,6 @@
 // Writes HTML reports, for FRONTDESK_REPORT_DIR and --report.
 import { randomBytes } from 'node:crypto';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
 import { errorMessage } from '../../runtime/text/error-message.js';
@@ -31,8 +31,14 @@ export async function writeReportFile(path: string, render: () => Promise<string
   try {
     const html = await render();
     await mkdir(dirname(path), { recursive: true });
-    await writeFile(partial, html);
-    await rename(partial, path);
+    const existing = await lstat(path).catch(() => undefined);
+    if (existing === undefined || existing.isFile()) {
+      await writeFile(partial, html);
+      await rename(partial, path);
+    } else {
+      // A rename would replace the link, pipe or device itself, such as /dev/stdout.
+      await writeFile(path, html);
+    }
     process.stderr.write(`frontdesk: wrote the report ${path}\n`);
   } catch (error) {
     // The removal fails for the same reason if the directory is unusable.
