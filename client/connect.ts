@@ -24,11 +24,11 @@ export type Client = LocalClient<UntypedObject>;
 /** The options of {@link connect}. */
 export interface ConnectOptions {
   /** The contents of a kubeconfig, such as `cluster.kubeconfig`. */
-  readonly kubeconfig?: string | undefined;
+  readonly kubeconfig?: string;
   /** The path of a kubeconfig. */
-  readonly kubeconfigPath?: string | undefined;
+  readonly kubeconfigPath?: string;
   /** The kubeconfig's context to use. Default: the current one. */
-  readonly context?: string | undefined;
+  readonly context?: string;
   /** The name of the client in managedFields and its User-Agent. Default: `frontdesk-client`. */
   readonly fieldManager?: string | undefined;
   /**
@@ -57,7 +57,8 @@ const optionTypes = {
  * $KUBECONFIG, or else the Pod's ServiceAccount. It never falls back to ~/.kube/config, which can
  * name a real cluster. The first request opens the connection, which needs no closing.
  *
- * @throws Error if there is no kubeconfig, or it is invalid.
+ * @throws Error if there is no kubeconfig, if it is invalid, or if an option that selects the
+ *   cluster is `undefined`.
  * @example
  *   const client = await connect();
  *   const { items } = await client.list({ apiVersion: 'v1', kind: 'Namespace' });
@@ -67,6 +68,7 @@ export async function connect(options: ConnectOptions = {}): Promise<TypedClient
   if (typeof options !== 'object')
     throw new UsageError('connect expects an options object, such as { kubeconfig }');
   checkOptionTypes(options, optionTypes);
+  rejectUndefinedCluster(options);
   const { fieldManager = 'frontdesk-client', maxRetries = kubectlMaxRetries, signal } = options;
   const config = await findConfig(options);
   const api = new ApiClient(await HttpTransport.open(config, systemTimer, signal), {
@@ -76,6 +78,19 @@ export async function connect(options: ConnectOptions = {}): Promise<TypedClient
   });
   const client: Client = publicClient(new ObjectClient(new HttpBackend(api, fieldManager)));
   return client;
+}
+
+/** An unset variable or a missing `await` must not select another cluster, which may be a real one. */
+function rejectUndefinedCluster(options: ConnectOptions): void {
+  const hasKubeconfig = options.kubeconfig !== undefined || options.kubeconfigPath !== undefined;
+  const keys = hasKubeconfig
+    ? (['context'] as const)
+    : (['kubeconfig', 'kubeconfigPath', 'context'] as const);
+  const unset = keys.find((key) => key in options && options[key] === undefined);
+  if (unset !== undefined)
+    throw new UsageError(
+      `the option ${unset} is undefined; check for a missing await or an unset variable, or leave the option out to use the default`,
+    );
 }
 
 async function findConfig(options: ConnectOptions): Promise<ClientConfig> {

@@ -55,6 +55,19 @@ describe('connect', () => {
     expect(await userOf(await connect({ kubeconfigPath }))).toBe(await userOf(cluster.client()));
   });
 
+  it.each(['kubeconfig', 'kubeconfigPath', 'context'])(
+    'rejects an undefined %s instead of using KUBECONFIG',
+    async (key) => {
+      process.env['KUBECONFIG'] = cluster.kubeconfigPath;
+      await expect(connect({ [key]: undefined })).rejects.toThrow(`the option ${key} is undefined`);
+    },
+  );
+
+  it('accepts an undefined kubeconfigPath beside a kubeconfig', async () => {
+    const client = await connect({ kubeconfig: cluster.kubeconfig, kubeconfigPath: undefined });
+    expect(await userOf(client)).toBe(await userOf(cluster.client()));
+  });
+
   it("writes to the namespace of the kubeconfig's context", async () => {
     const kubeconfig = cluster.kubeconfig
       .replace(/^ +namespace: .*\n/m, '')
