@@ -22,7 +22,7 @@ export {
 export { BackupDamagedError, BackupRejectedError } from './backup/errors.js';
 export type { RestoreResult, RestoreOptions } from './backup/restore.js';
 export type { RecoverResult } from './recovery/recover.js';
-export { partSuffix, saveSnapshot, saveStream } from './backup/save.js';
+export { mayBeSnapshot, partSuffix, saveSnapshot, saveStream } from './backup/save.js';
 export * from './backup/schedule.js';
 export type { BackupStatus } from './backup/status.js';
 export { quotaCost, resolveQuotaBytes } from './state/quota.js';

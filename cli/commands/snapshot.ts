@@ -7,6 +7,7 @@ import { requireFlag, parseArguments } from '../../runtime/options/flag-parser.j
 import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
 import {
   fetchSnapshot,
+  mayBeSnapshot,
   partSuffix,
   restoreBackup,
   saveStream,
@@ -39,7 +40,7 @@ async function save(argv: readonly string[]): Promise<void> {
   );
   const path = fileArgument(positionals, 'save');
   if (!existsSync(dirname(path))) throw new Error(`no such directory: ${dirname(path)}`);
-  if (existsSync(path) && statSync(path).isDirectory()) throw new Error(`${path} is a directory`);
+  requireReplaceable(path);
   const stopListening = removeOnSignal(path + partSuffix);
   const progress = new ProgressLine(process.stderr);
   progress.update('waiting for the snapshot');
@@ -55,6 +56,14 @@ async function save(argv: readonly string[]): Promise<void> {
   }
   for (const warning of warnings) process.stderr.write(`warning: ${printable(warning)}\n`);
   process.stdout.write(`Snapshot saved at ${path}\n`);
+}
+
+function requireReplaceable(path: string): void {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return;
+  if (stats.isDirectory()) throw new Error(`${path} is a directory`);
+  if (!stats.isFile() || !mayBeSnapshot(path))
+    throw new Error(`${path} exists and is not a snapshot; name another file, or delete it first`);
 }
 
 /** Deletes the file before a signal ends the process. Returns a function that stops listening. */

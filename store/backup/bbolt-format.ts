@@ -74,6 +74,18 @@ export function readMeta(page: Buffer): Meta | string {
   };
 }
 
+/** Whether the bytes may be the start of a bbolt file, even of a truncated or damaged one. */
+export function resemblesBbolt(start: Buffer): boolean {
+  const expected = Buffer.alloc(pageHeaderBytes + 4);
+  writePageHeader(expected, { id: 0, flags: pageFlag.meta, count: 0, overflow: 0 });
+  expected.writeUInt32LE(magic, pageHeaderBytes);
+  if (start.length < expected.length) return start.equals(expected.subarray(0, start.length));
+  // The second meta page identifies a file whose first one is damaged.
+  return [pageHeaderBytes, defaultPageBytes + pageHeaderBytes].some(
+    (offset) => offset + 4 <= start.length && start.readUInt32LE(offset) === magic,
+  );
+}
+
 /** Encodes a complete meta page. `id` is 0 or 1. */
 export function encodeMetaPage(id: number, meta: Meta): Buffer {
   const page = Buffer.alloc(meta.pageBytes);

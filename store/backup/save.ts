@@ -6,6 +6,7 @@ import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { NodeSnapshot } from '../member-api.js';
 import { syncPath } from '../../runtime/files/sync-path.js';
+import { defaultPageBytes, resemblesBbolt } from './bbolt-format.js';
 import { openFile } from './byte-source.js';
 import { BackupDamagedError } from './errors.js';
 import { checkDigest } from './digest.js';
@@ -16,6 +17,16 @@ export interface SaveResult {
 }
 
 export const partSuffix = '.part';
+
+/** Whether a file is empty or looks like a snapshot, which may be truncated or damaged. */
+export function mayBeSnapshot(path: string): boolean {
+  const source = openFile(path);
+  try {
+    return resemblesBbolt(source.read(0, Math.min(source.sizeBytes, 2 * defaultPageBytes)));
+  } finally {
+    source.close();
+  }
+}
 
 /** @throws BackupDamagedError if the snapshot is truncated, or an I/O error. */
 export async function saveSnapshot(path: string, snapshot: NodeSnapshot): Promise<SaveResult> {
