@@ -58,7 +58,9 @@ export function testCluster(
   const { beforeEach, beforeAll = framework.before, afterAll = framework.after } = framework;
   if (beforeAll === undefined || beforeEach === undefined || afterAll === undefined) {
     throw new Error(
-      "testCluster finds no test framework; name it: import * as vitest from 'vitest'; testCluster({}, vitest)",
+      'testCluster finds no test framework; pass it as the second argument:\n' +
+        "  import * as test from 'node:test'; testCluster({}, test)\n" +
+        "  import * as vitest from 'vitest'; testCluster({}, vitest)",
     );
   }
   const keepMs = readKeepOnFailureMs();
@@ -162,6 +164,8 @@ function createLazyCluster(waits: Waits, cluster: () => Cluster): TestCluster {
   };
   return new Proxy(helpers, {
     get(_, name) {
+      // `await` reads this member, to find out whether the value is a promise.
+      if (name === 'then') return undefined;
       if (name in helpers) return Reflect.get(helpers, name) as unknown;
       const member = Reflect.get(cluster(), name) as unknown;
       return typeof member === 'function' ? (member.bind(cluster()) as unknown) : member;

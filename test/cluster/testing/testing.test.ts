@@ -266,7 +266,14 @@ describe('misuse of testCluster', () => {
     expect(message).toContain('the cluster starts before the first test');
   });
 
+  it('can be awaited before the cluster has started', async () => {
+    const hook = () => undefined;
+    const cluster = testCluster({}, { before: hook, beforeEach: hook, after: hook });
+    expect((await Promise.resolve(cluster)) === cluster).toBe(true);
+  });
+
   it('throws if there is no test framework', () => {
+    expect(() => testCluster({}, {})).toThrow("import * as test from 'node:test'");
     expect(() => testCluster({}, {})).toThrow('testCluster finds no test framework');
   });
 });
