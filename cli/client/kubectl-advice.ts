@@ -1,4 +1,5 @@
 // The error for a command, flag or format that kubectl has and frontdesk does not.
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
@@ -18,6 +19,8 @@ export function adviseKubectl(argv: readonly string[], exported = ''): string {
   const hasContext = args.some((word) => /^--context(?:=|$)/.test(word));
   if (named === exported && (named !== '' || hasContext)) return 'use kubectl for this';
   const kubeconfig = named === '' ? resolve('frontdesk-data', 'kubeconfig') : named;
+  if (named === '' && !existsSync(kubeconfig))
+    return "use kubectl for this, after you set KUBECONFIG to your cluster's kubeconfig";
   const command = terminalShell(process.stderr).setVariables({ KUBECONFIG: kubeconfig });
   return `use kubectl for this, after you run:\n  ${printable(command)}`;
 }

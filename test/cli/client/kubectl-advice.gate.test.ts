@@ -9,6 +9,7 @@ import {
   kubectlOnlyFlags,
 } from '../../../cli/kubectl-names.js';
 import { Kubectl } from '../../support/programs/kubectl.js';
+import { useFiles } from '../../support/use-files.js';
 import { runCli } from '../in-process.js';
 
 it.each([
@@ -42,7 +43,16 @@ it.each([
 
 it("the export line names the server's kubeconfig if KUBECONFIG is empty", async () => {
   process.env['KUBECONFIG'] = '';
+  useFiles({ 'frontdesk-data/kubeconfig': '' });
   expect((await runCli(['top'])).stderr).toContain(resolve('frontdesk-data', 'kubeconfig'));
+});
+
+it('the advice names no file if the directory has no kubeconfig of a server', async () => {
+  process.env['KUBECONFIG'] = '';
+  useFiles({});
+  expect((await runCli(['get', 'ns', '--server', 'x'])).stderr).toMatch(
+    /use kubectl for this, after you set KUBECONFIG to your cluster's kubeconfig\n$/,
+  );
 });
 
 it('there is no export line if KUBECONFIG already names the cluster', async () => {
