@@ -2,10 +2,12 @@
 // after -f, and names the command that would work.
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { expandGlob, findManifestFiles } from '../../../runtime/files/glob.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { findKustomization } from '../../repository/kustomize/program.js';
 import { chartPathOf, formatOf, isArchive, isUrl } from '../../repository/model/project-format.js';
 
@@ -52,21 +54,33 @@ export async function rejectRawSources(filename: string, recursive = false): Pro
 }
 
 /**
- * @throws UsageError if the directory has no manifests of its own, but has charts or kustomizations
- *   below it. The message lists the commands that check them.
+ * @throws UsageError if the directory has no manifests of its own, but has projects below it. The
+ *   message lists the commands that check them.
  */
-export async function rejectProjectRoot(path: string): Promise<void> {
+export async function rejectProjectRoot(path: string, recursive = false): Promise<void> {
   if (!statSync(path).isDirectory()) return;
   if ((await findManifestFiles([path], { recursive: false })).length > 0) return;
   const files = await findManifestFiles([path], { recursive: true }).catch(() => []);
-  const projects = [...new Set(files.map((file) => dirname(file)))].filter(
-    (directory) => formatOf(directory) !== 'manifests',
-  );
-  if (projects.length === 0) return;
-  const commands = projects
-    .slice(0, maxListedProjects)
-    .map((it) => `\n  frontdesk try ${quoteArgument(it)}`);
-  throw new UsageError(
-    `${path} is not a chart or a kustomization; run one of:${commands.join('')}`,
-  );
+  const projects = directoriesOf(files).filter((directory) => formatOf(directory) !== 'manifests');
+  if (projects.length > 0)
+    throw new UsageError(
+      `${path} is not a chart or a kustomization; run one of:${listCommands(projects)}`,
+    );
+  if (recursive) return;
+  const directories = directoriesOf(files.filter(hasObjects));
+  if (directories.length > 0)
+    throw new UsageError(
+      `no objects in ${path}; add -R to include subdirectories, or run one of:${listCommands(directories)}`,
+    );
 }
+
+const directoriesOf = (files: readonly string[]): string[] => [...new Set(files.map(dirname))];
+
+const hasObjects = (file: string): boolean =>
+  fallBackOnError(false, () => readManifests(readInputFile(file), file).length > 0);
+
+const listCommands = (directories: readonly string[]): string =>
+  directories
+    .slice(0, maxListedProjects)
+    .map((it) => `\n  frontdesk try ${quoteArgument(it)}`)
+    .join('');

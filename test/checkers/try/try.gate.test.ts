@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { tryInstall } from '../../../checkers/index.js';
 
 import { pod } from '../../support/servers/reconcile.js';
+import { useFiles } from '../../support/use-files.js';
 import { until } from '../../support/until.js';
 import { deployment, podTemplate, service } from '../../support/objects/workloads.js';
 import { input, runCli } from '../../cli/in-process.js';
@@ -216,6 +217,14 @@ describe('frontdesk try', () => {
   ])('rejects %j', async (args, code, message) => {
     const result = await runCli(['try', ...args]);
     expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
+  });
+
+  it('names the subdirectories with manifests if the directory has none', async () => {
+    useFiles({ 'k8s/a.json': JSON.stringify(pod('a')), 'ci/jobs.yaml': 'jobs: []' });
+    expect(await runCli(['try', '.'])).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/no objects in \.; add -R .*:\n {2}frontdesk try k8s\n$/),
+    });
   });
 
   it('reports a refused kustomization as JSON', async () => {
