@@ -49,9 +49,11 @@ export interface ManifestInputs {
   readonly onWarning: (text: string, diagnostic?: Diagnostic) => void;
   /**
    * Rejects a file of which kubectl silently loses a part: an object before a missing `---`, or the
-   * characters of a value that is not UTF-8. The checkers report these themselves.
+   * characters of a value that is not UTF-8.
    */
   readonly rejectsLostContent?: boolean;
+  /** Rejects a file that has lost an object. Default: `rejectsLostContent`. */
+  readonly rejectsMergedObjects?: boolean;
   /** Receives the location of each document in which one object may have overwritten another. */
   readonly onMergedDocument?: (source: string) => void;
 }
@@ -144,11 +146,16 @@ function rejectReplacedCharacters(
 async function warnOfRepeatedKeys(
   { parsed, document, line }: DocumentWithText,
   name: string,
-  { onWarning, onMergedDocument, rejectsLostContent = false }: ManifestInputs,
+  {
+    onWarning,
+    onMergedDocument,
+    rejectsLostContent,
+    rejectsMergedObjects = rejectsLostContent,
+  }: ManifestInputs,
 ): Promise<void> {
   const { Locator } = await import('../diagnostics/locator.js');
   const locator = new Locator(name, parsed);
-  if (rejectsLostContent && locator.mergesObjects) {
+  if (rejectsMergedObjects === true && locator.mergesObjects) {
     throw new ManifestError(
       `${describeSource(name, { document, line })}: one object overwrites another; separate documents with "---", and start each item of a List with "-"`,
       { line },

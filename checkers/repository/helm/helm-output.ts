@@ -7,6 +7,7 @@ import {
   toManifests,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { isCrd } from '../../../client/apply/apply-order.js';
+import { Locator } from '../../../client/diagnostics/locator.js';
 import { toSource, type RenderedManifest, type RenderError } from '../model/rendering.js';
 import { parseFields, type SourceField } from '../files/source-files.js';
 import { portableNameOf } from '../files/working-directory.js';
@@ -24,6 +25,8 @@ export interface TemplateOutput {
   readonly documents: SourceField[];
   /** An error for each template whose output cannot be read as manifests. */
   readonly readErrors: RenderError[];
+  /** An error for each document in which one object overwrites another, which Helm accepts. */
+  readonly mergeErrors: RenderError[];
   /** The local files that have yielded an object. */
   readonly templateFiles: ReadonlySet<string>;
 }
@@ -39,6 +42,10 @@ export const deliberateFailure = 'execution error at (';
 export const errorOf = (stderr: string): string =>
   stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/^Error: /, '');
 
+/** Whether a document has lost an object, as after a missing `---`. */
+export const mergesObjects = ({ file, document }: SourceField): boolean =>
+  document.overwritesKeys && new Locator(file, document).mergesObjects;
+
 /** `chartName` stands in messages for a template that Helm does not name. */
 export function parseTemplateOutput(
   stdout: string,
@@ -49,6 +56,7 @@ export function parseTemplateOutput(
   const directoryCrds: KubeObject[] = [];
   const documents: SourceField[] = [];
   const readErrors: RenderError[] = [];
+  const mergeErrors: RenderError[] = [];
   const templateFiles = new Set<string>();
   for (const fileOutput of stdout.split(startOfFile)) {
     const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? chartName;
@@ -63,6 +71,10 @@ export function parseTemplateOutput(
       }));
       for (const { written, objects } of read) {
         documents.push(written);
+        if (mergesObjects(written)) {
+          const message = `${name}: one object overwrites another; separate documents with "---"`;
+          mergeErrors.push({ type: 'unspecific', message, source: toSource(position) });
+        }
         for (const object of objects) manifests.push({ object, source, position, written });
       }
       const found = read.flatMap(({ objects }) => objects);
@@ -74,7 +86,7 @@ export function parseTemplateOutput(
       readErrors.push({ type: 'unspecific', message: error.message, source: toSource(position) });
     }
   }
-  return { manifests, directoryCrds, documents, readErrors, templateFiles };
+  return { manifests, directoryCrds, documents, readErrors, mergeErrors, templateFiles };
 }
 
 /** Helm 3 logs `skipping unknown hook: "x"`, and Helm 4 `msg="skipping unknown hooks" hookTypes=x`. */

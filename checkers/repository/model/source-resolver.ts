@@ -49,6 +49,8 @@ interface ResolverOptions {
   readonly workTree: string;
   readonly onRead?: ((reading: Reading) => void) | undefined;
   readonly onWarning?: (text: string) => void;
+  /** Whether a plain file in which one object overwrites another is an error of its rendering. */
+  readonly rejectsMergedObjects?: boolean;
   /** The files that the caller has already parsed. */
   readonly sources?: SourceFiles;
 }
@@ -69,6 +71,10 @@ export class SourceResolver extends RepositoryReader {
   /** Reports a mistake in a file that does not keep it from being read. */
   warn(text: string): void {
     this.#options.onWarning?.(text);
+  }
+
+  get rejectsMergedObjects(): boolean {
+    return this.#options.rejectsMergedObjects === true;
   }
 
   get tracksReadings(): boolean {

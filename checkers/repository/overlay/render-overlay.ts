@@ -82,6 +82,7 @@ export async function readFiles(
     onWarning: (text, diagnostic) => {
       if (diagnostic?.code === 'repeated-key') repository.warn(text);
     },
+    rejectsMergedObjects: repository.rejectsMergedObjects,
   };
   const sets = [];
   for (const file of files.map((it) => repository.confine(it))) {

@@ -48,6 +48,8 @@ export interface TrySettings extends TryOptions, CaseSettings {
   readonly namedPhases: readonly TryPhase[] | undefined;
   /** Whether the old version is only set-up, as it is with --base for a Flux or Argo CD project. */
   readonly assumesBaseWorks?: boolean;
+  /** Set while the old version is loaded. A mistake that its tool accepts must not fail its fix. */
+  readonly isOldVersion?: boolean;
   /** The directories of --source, by `NAMESPACE/NAME`. */
   readonly localSources: ReadonlyMap<string, string>;
   readonly onRead?: ((reading: Reading) => void) | undefined;

@@ -50,11 +50,11 @@ export async function loadChart(
   const { chart, charts } = await openChart(complete.path, settings, workspace);
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = findAskedApis(charts);
-  const hasRemoteSchema = hasRemoteReference(charts);
   const releaseWith = (helmName: string): HelmRelease =>
     new HelmRelease(helmName, source, workspace, askedApis, {
       downloads: complete,
-      hasRemoteSchema,
+      hasRemoteSchema: hasRemoteReference(charts),
+      isOldVersion: settings.isOldVersion === true,
     });
   const release = releaseWith(releaseName);
   const { installValues, upgradeValues } = valuesOf(settings);

@@ -7,6 +7,7 @@
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { openClient } from '../../../client/transport/http-transport.js';
+import { UsageError } from '../../../runtime/options/flag-parser.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { shorten } from '../../../runtime/text/shorten.js';
 import { readValuesCopies } from '../../repository/helm/chart-files.js';
@@ -126,6 +127,8 @@ interface ReleaseOptions {
   readonly downloads: Downloads;
   /** Whether a values.schema.json refers to a URL, which Helm would request. */
   readonly hasRemoteSchema: boolean;
+  /** An old version is installed even if it loses an object, so that its fix can be checked. */
+  readonly isOldVersion?: boolean;
 }
 
 export class HelmRelease {
@@ -144,14 +147,16 @@ export class HelmRelease {
   readonly #namespace: string | undefined;
   readonly #downloads: Downloads;
   readonly #hasRemoteSchema: boolean;
+  readonly #isOldVersion: boolean;
 
   constructor(
     name: string,
     userChartPath: string,
     workspace: ReleaseWorkspace,
     askedApis: AskedApis,
-    { namespace, downloads, hasRemoteSchema }: ReleaseOptions,
+    { namespace, downloads, hasRemoteSchema, isOldVersion = false }: ReleaseOptions,
   ) {
+    this.#isOldVersion = isOldVersion;
     this.#downloads = downloads;
     this.#namespace = namespace;
     this.#hasRemoteSchema = hasRemoteSchema;
@@ -165,7 +170,8 @@ export class HelmRelease {
   /** Provides the CRDs and Namespaces that the chart expects, and then installs or upgrades it. */
   async deploy(trial: Trial, operation: HelmOperation): Promise<StepResult> {
     // Letting Helm fail on what is missing and then retrying would run the chart's hooks twice.
-    await this.#provideMissing(trial, operation);
+    const { mergeErrors } = await this.#provideMissing(trial, operation);
+    if (mergeErrors.length > 0 && !this.#isOldVersion) return { ok: false, errors: mergeErrors };
     const { verb, values, deployFlags = [] } = operation;
     return this.run(trial, [verb, ...this.#argumentsOf(trial, operation), ...deployFlags], values);
   }
@@ -222,10 +228,12 @@ export class HelmRelease {
       manifests,
       directoryCrds,
       readErrors,
+      mergeErrors,
       error: text,
     } = await this.#render(trial, operation, capabilities);
     this.directoryCrds = directoryCrds;
-    if (text === undefined) return { manifests, directoryCrds, errors: readErrors };
+    if (text === undefined)
+      return { manifests, directoryCrds, errors: [...readErrors, ...mergeErrors] };
     const error = this.#describeError(trial, 'helm template failed', text, operation.values);
     return { manifests: [], directoryCrds: [], errors: [error] };
   }
@@ -281,15 +289,17 @@ export class HelmRelease {
   /**
    * Renders the chart, and creates stand-ins for what it expects. If the chart reads
    * `.Capabilities.APIVersions`, new CRDs may change its output, so this repeats until no API is
-   * added.
+   * added. Resolves to the last output.
    */
-  async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
+  async #provideMissing(trial: Trial, operation: HelmOperation): Promise<TemplateOutput> {
     const capabilities = listCapabilities(trial);
     let capabilityCountBefore: number;
+    let output: TemplateOutput;
     do {
       capabilityCountBefore = capabilities.size;
       // Errors of rendering are ignored here, because Helm reports them when it deploys the chart.
-      const { manifests, directoryCrds } = await this.#render(trial, operation, capabilities);
+      output = await this.#render(trial, operation, capabilities);
+      const { manifests, directoryCrds } = output;
       this.directoryCrds = directoryCrds;
       const earlyCrds = operation.verb === 'install' ? directoryCrds : [];
       for (const { object, position } of manifests)
@@ -301,6 +311,7 @@ export class HelmRelease {
         capabilities.add(added);
     } while (this.#askedApis.readsCapabilities && capabilities.size > capabilityCountBefore);
     this.absentApis = this.#askedApis.names.filter((api) => !capabilities.has(api));
+    return output;
   }
 
   #namespaceIn({ settings }: Trial): string {
@@ -388,7 +399,7 @@ export class HelmRelease {
   }
 
   #describeMissingHelm(reason: string): Error {
-    return new Error(
+    return new UsageError(
       `${this.#userChartPath} is a chart, but ${reason}; see https://helm.sh/docs/intro/install/`,
     );
   }

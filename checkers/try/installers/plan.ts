@@ -94,9 +94,8 @@ async function loadSurveys(
   const { changedFrom } = settings;
   if (changedFrom === undefined) return undefined;
   const { releaseName } = current.project;
-  const old = await loadVersion(changedFrom, { ...settings, releaseName }, workspace).catch(
-    () => undefined,
-  );
+  const oldSettings = { ...settings, releaseName, isOldVersion: true };
+  const old = await loadVersion(changedFrom, oldSettings, workspace).catch(() => undefined);
   return old && { old: (trial) => survey(old, trial), current: (trial) => survey(current, trial) };
 }
 
@@ -115,7 +114,12 @@ function createWarningLog(settings: TrySettings): (text: string) => void {
 const loadManifests = (
   settings: TrySettings,
   onWarning = createWarningLog(settings),
-): Promise<ManifestSet> => readManifestSet(settings, { ...localInputs, onWarning });
+): Promise<ManifestSet> =>
+  readManifestSet(settings, {
+    ...localInputs,
+    onWarning,
+    rejectsMergedObjects: settings.isOldVersion !== true,
+  });
 
 /** Reads the manifests of `-f`. `path` is the project that they accompany, if there is one. */
 async function loadFilenameOption(
@@ -144,6 +148,7 @@ async function loadVersion(
     workTree,
     onRead: settings.onRead,
     onWarning: createWarningLog(settings),
+    rejectsMergedObjects: settings.isOldVersion !== true,
   });
   const { directory, charts, cache } = workspace;
   const { signal, secrets } = settings;
@@ -177,7 +182,7 @@ async function loadByFormat(
   if (format === 'kustomization') return loadKustomization(path, entry, settings, context);
   if (entry !== undefined) return renderedProject(entry);
   // This throws for a directory that only contains other projects, such as `charts/`.
-  await rejectProjectRoot(path);
+  await rejectProjectRoot(path, settings.recursive);
   const files = await loadManifests({ ...settings, filename: path }, (text) => {
     repository.warn(text);
   });
@@ -284,5 +289,9 @@ async function loadOldVersion(
   if (upgradeFrom === undefined) return undefined;
   const values = settings.oldValues ?? settings.values;
   // The old chart gets the release name of the new one, so that Helm can upgrade it.
-  return loadVersion(upgradeFrom, { ...settings, releaseName, values }, workspace);
+  return loadVersion(
+    upgradeFrom,
+    { ...settings, releaseName, values, isOldVersion: true },
+    workspace,
+  );
 }

@@ -34,6 +34,7 @@ import { portableNameOf } from '../../repository/files/working-directory.js';
 import type { DeployedResults } from '../deployed/deployed-results.js';
 import type { Provenance } from '../deployed/provenance.js';
 import type { SelectedFiles } from '../deployed/selected-files.js';
+import { mergesObjects } from '../../repository/helm/helm-output.js';
 import { withFact } from '../findings/facts.js';
 import { mayBeFilledIn, withPlaceholderFact } from '../findings/placeholders.js';
 import { findingInput, type Input } from '../input.js';
@@ -334,6 +335,12 @@ export class ChartChecks {
     const { text, firstLine } = written.document;
     const output = { ...written, file: realPathOf(written.file) };
     let mistake: OutputMistake = { written: output, line: found.range?.line ?? firstLine, problem };
+    // A missing "---" loses a whole object, whatever the values are.
+    if (found.code === 'repeated-key' && mergesObjects(written)) {
+      const { line } = await this.cases.placementOf(chartCase).findCause(mistake);
+      const error = { ...diagnostic, severity: 'error' } as const;
+      return [atTemplate(error, output.file, line, this.#deps.selected.nameOf)];
+    }
     if (problem !== undefined && object.trace !== undefined) {
       // kustomize has changed the object, so the field comes either from a patch or from the chart.
       const { at, depth } = object.trace(problem.path);

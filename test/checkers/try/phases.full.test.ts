@@ -372,7 +372,7 @@ describe('frontdesk try PATH', () => {
       () => (process.env['PATH'] = path),
     );
     expect(result).toMatchObject({
-      code: 1,
+      code: 2,
       stderr: expect.stringContaining('is a chart, but helm is not on PATH'),
     });
   });

@@ -131,3 +131,12 @@ it('a repeated key is reported at its second line, without a line number of the 
     { range: { line: 19 }, message: 'repeated key: the template prints spec.hostname twice' },
   ]);
 });
+
+it('a missing "---" is an error, while another repeated key is a warning', async () => {
+  useFiles(extend('apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n'));
+  expect((await validate()).diagnostics).toMatchObject([
+    { severity: 'error', code: 'repeated-key', file: pod, range: { line: 18 } },
+  ]);
+  useFiles(extend('  hostname: a\n  hostname: b\n'));
+  expect((await validate()).diagnostics).toMatchObject([{ severity: 'warning' }]);
+});
