@@ -1,12 +1,13 @@
 // Finds the name that the author of a wrong one probably meant. From the strictest to the loosest:
 //
+//   isCertainTypo      `setings` for `settings`, but not `api` for `app`
 //   correctTypo        `shpo` for `shop`, but not `team-b` for `team-a`
 //   findSimilarName    also `team-b` for `team-a`, `DB` for `db`, and `db` for `shop-db`
 //   findNameToSuggest  also `db` for `db-headless`
 //
-// A check may take a match of the first two as evidence of a mistake, and report a finding instead
+// A check may take a match of the first three as evidence of a mistake, and report a finding instead
 // of a note. The last one is meant for the hint "did you mean".
-import { closestTo } from '../runtime/text/suggest.js';
+import { closestTo, editDistance } from '../runtime/text/suggest.js';
 
 const maxListedNames = 5;
 
@@ -33,6 +34,28 @@ export function correctTypo(typed: string, names: readonly string[]): string | u
   if (names.includes(typed)) return undefined;
   const candidates = names.filter((name) => hasSimilarWords(wordsOf(typed), wordsOf(name)));
   return closestTo(typed, candidates);
+}
+
+/** Shorter words often differ in one letter, as `api` and `app` do, or `mssql` and `mysql`. */
+const minLongWordLength = 6;
+
+const sortLetters = (word: string): string => word.split('').sort().join('');
+
+/**
+ * Whether two names are too close to be those of two objects. They differ only in separators, in two
+ * swapped letters, or in one letter of a long word other than its first.
+ */
+export function isCertainTypo(typed: string, intended: string): boolean {
+  if (correctTypo(typed, [intended]) === undefined) return false;
+  const [typedWords, intendedWords] = [wordsOf(typed), wordsOf(intended)];
+  if (typedWords.join('') === intendedWords.join('')) return true;
+  if (editDistance(typed, intended, 1) > 1) return false;
+  return typedWords.some((word, index) => {
+    const other = intendedWords[index] ?? '';
+    if (word === other) return false;
+    const isLong = Math.max(word.length, other.length) >= minLongWordLength;
+    return sortLetters(word) === sortLetters(other) || (isLong && word[0] === other[0]);
+  });
 }
 
 /** Returns a name that differs in case, in a few characters, or by a prefix such as a release name. */

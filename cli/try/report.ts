@@ -12,6 +12,7 @@ import {
   clusterHasSpareNode,
   rolloutStuckRule,
 } from '../../checkers/try/rules/later-phases/rollout-stuck.js';
+import { objectAlreadyExists } from '../../checkers/try/rules/shared/absence-assumptions.js';
 import { failsRun } from '../../checkers/try/trial/verdict.js';
 import type {
   TryCommand,
@@ -241,7 +242,21 @@ const maxNamedSources = 2;
 export function describeNotChecked(reports: readonly TryReport[]): string {
   const count = reports.flatMap(({ leftOut = [] }) => leftOut).length;
   const leftOut = count === 0 ? '' : ` Left out ${pluralize(count, 'unchanged release')}.`;
-  return describeUnrenderedSources(reports) + describeNotValidated(reports) + leftOut;
+  return [
+    describeUnrenderedSources(reports),
+    describeNotValidated(reports),
+    describeAssumedObjects(reports),
+    leftOut,
+  ].join('');
+}
+
+function describeAssumedObjects(reports: readonly TryReport[]): string {
+  const notes = reports
+    .flatMap((report) => report.notes)
+    .filter(({ assumption, ignored }) => assumption === objectAlreadyExists.name && !ignored);
+  // The notes about one missing object share a group, unless there is only one.
+  const { size } = new Set(notes.map((it) => it.group ?? describeObject(it.object) + it.message));
+  return size === 0 ? '' : ` Assumed that your cluster has ${pluralize(size, 'missing object')}.`;
 }
 
 function describeNotValidated(reports: readonly TryReport[]): string {

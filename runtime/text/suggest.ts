@@ -28,7 +28,7 @@ export function didYouMean(word: string, names: readonly string[], prefix = ''):
  * Counts insertions, deletions, substitutions and adjacent swaps (optimal string alignment). Returns
  * Infinity as soon as the count must exceed `limit`, which is true of most names.
  */
-function editDistance(from: string, to: string, limit: number): number {
+export function editDistance(from: string, to: string, limit: number): number {
   if (Math.abs(from.length - to.length) > limit) return Infinity;
   let rowBeforePrevious: number[] = [];
   let previousRow = Array.from({ length: to.length + 1 }, (_, index) => index);

@@ -27,7 +27,7 @@ interface Source {
 /** Every Pod mounts this ConfigMap, which is published a moment after its namespace is created. */
 const rootCaConfigMap = 'kube-root-ca.crt';
 
-export function requiredReferences(pod: Pod): Reference[] {
+export function requiredReferences(pod: Pod, { includesOptional = false } = {}): Reference[] {
   const references: Reference[] = [];
   const add = (
     user: Pick<Reference, 'volume' | 'container'>,
@@ -35,7 +35,8 @@ export function requiredReferences(pod: Pod): Reference[] {
     secret?: Source,
   ): void => {
     const source = configMap ?? secret;
-    if (source === undefined || source.optional === true || source.name === rootCaConfigMap) return;
+    if (source === undefined || source.name === rootCaConfigMap) return;
+    if (source.optional === true && !includesOptional) return;
     const { name = source.secretName ?? '', key, items = [] } = source;
     const keys = key === undefined ? items.map((item) => item.key) : [key];
     references.push({ kind: configMap ? 'ConfigMap' : 'Secret', name, keys, ...user });

@@ -346,6 +346,12 @@ const upgradeHook = (kind, name = 'db') => ({
 
 const usesConfig = (name) => ({ envFrom: [{ configMapRef: { name } }] });
 const needsDb = (...others) => [app('web', usesSecret('db')), ...others];
+const usesBoth = (own, absent, options = {}) => [
+  secret(own),
+  app('web', {
+    envFrom: [{ secretRef: { name: own, ...options } }, { secretRef: { name: absent } }],
+  }),
+];
 const workflowAccount = { kind: 'ServiceAccount', name: 'workflow' };
 const emptyRole = object('rbac.authorization.k8s.io/v1', 'Role')('a');
 const labeled = { labels: { dashboard: 'true' } };
@@ -355,7 +361,14 @@ const cases = [
     // Each pair has a project that expects an existing Secret, and a similar one with a mistake.
     [needsDb(secret('cache')), [app('web', usesSecret('cahce')), secret('cache')]],
     [needsDb(secret('db-2')).concat(app('api', usesSecret('db-2'))), needsDb(secret('db-2'))],
-    [needsDb(), needsDb(secret('shop-db'), app('api', usesSecret('shop-db')))],
+    [usesBoth('redis-auth', 'auth'), needsDb(secret('shop-db'))],
+    [usesBoth('app-secret', 'api-secret'), usesBoth('settings', 'setings')],
+    [usesBoth('mysql-auth', 'mssql-auth'), usesBoth('web-auth', 'wbe-auth')],
+    [usesBoth('db-reader', 'db-leader'), usesBoth('web-auth', 'webauth')],
+    [
+      usesBoth('app-secret', 'api-secret', { optional: true }),
+      [secret('app-secret'), app('web', usesSecret('api-secret'))],
+    ],
     [needsDb(), needsDb(secret('db-7k2m9f4hc8'), app('api', usesSecret('db-7k2m9f4hc8')))],
     [needsDb(inSystem(secret('other'))), needsDb(inSystem(secret('db')))],
     [needsDb(configMap('db'), app('api', usesConfig('db'))), needsDb(configMap('db'))],
@@ -365,11 +378,24 @@ const cases = [
   ...[
     [configMap('settings', {}, labeled), configMap('settings')],
     [configMap('other', {}, labeled), configMap('comfig', {}, labeled)],
+    [
+      configMap('web-settings', {}, { labels: { app: 'web', dashboard: 'true' } }),
+      configMap('web-settings', {}, { labels: { app: 'web' } }),
+    ],
   ].map((pair) => [
     'object-already-exists',
     'missing-configmap',
     ...pair.map((it) => [it, app('web', usesConfig('config'))]),
   ]),
+  [
+    'object-already-exists',
+    'missing-configmap',
+    ...['configmaps', 'pods'].map((readable) => [
+      ...accountWith('web', 'get', readable),
+      runsAs('web', usesConfig('config')),
+      configMap('settings'),
+    ]),
+  ],
   [
     'object-already-exists',
     'missing-service',

@@ -35,7 +35,9 @@ describe('frontdesk try', () => {
     expect(stdout).toMatch(/^Created 4 objects:\n {2}CustomResourceDefinition {2}widgets/);
     expect(stdout).toContain('  ok    Deployment shop/web  2/2 ready\n');
     expect(stdout).toContain('note: Pod shop/shell: secret "db" not found');
-    expect(stdout).toContain('Passed: 2 workloads ready. No container ran');
+    expect(stdout).toContain(
+      'Passed: 2 workloads ready. Assumed that your cluster has 1 missing object.',
+    );
     expect(code).toBe(0);
   });
 

@@ -154,6 +154,16 @@ describe('the verdict of try without flags', () => {
     expect(await runTry(file, '--phases=install')).toEqual(withFlag);
   });
 
+  it('counts in the last line each object that it has assumed to exist', async () => {
+    const needers = [
+      app('a', usesSecret('db')),
+      app('b', usesSecret('db')),
+      app('c', usesSecret('mail')),
+    ];
+    const { stdout } = await runCli(['try', '-f', write(...needers)]);
+    expect(stdout).toMatch(/\nPassed: .* Assumed that your cluster has 2 missing objects\..*\n$/);
+  });
+
   it('counts in the last line the custom resources that no CRD has validated', async () => {
     const widgets = ['a', 'b'].map((name) => object('example.com/v1', 'Widget')(name));
     const { code, stdout } = await runCli(['try', '-f', write(app('web'), ...widgets)]);

@@ -161,7 +161,7 @@ const applicationKinds = ['Deployment', 'Role', 'Service', 'StatefulSet'];
 export const objectAlreadyExists: RuleAssumption<AbsenceFacts> = {
   name: 'object-already-exists',
   summary:
-    'Your cluster already has a Secret, ConfigMap or ClusterRole that the project only names, a claim or account of a CronJob, an account of a binding, or what the project needs in a namespace where it has no Pods. It stays a warning if the project has the object under a similar name, as another kind or in another namespace, or has deleted it.',
+    "Your cluster already has a Secret, ConfigMap or ClusterRole that the project only names. The same goes for a CronJob's PersistentVolumeClaim or ServiceAccount, and for the ServiceAccount of a binding. In a namespace where the project has no Pods, another project may install a Deployment, StatefulSet, Service or Role. A sign of a mistake, such as a typo or the wrong namespace, keeps the warning.",
   explain: ({ absence }) =>
     absence?.type === 'missing-object' &&
     mayAlreadyExist(absence) &&

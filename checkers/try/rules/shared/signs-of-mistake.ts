@@ -2,14 +2,17 @@
 // needs the Secret `db-credentials` may expect the user to create it. One that needs the ConfigMap
 // `setings`, beside the project's own `settings`, has a mistake.
 import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
+import { requiredReferences } from '../../../../simulation/kubelet/references.js';
 import { generatedSuffix } from '../../../repository/flux/flux-references.js';
-import { correctTypo, findNameToSuggest } from '../../../suggest-name.js';
-import { isVisibleIn, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
+import { correctTypo, findNameToSuggest, isCertainTypo } from '../../../suggest-name.js';
+import { podOf } from '../../snapshot/pods.js';
+import { isVisibleIn, type AnyObject, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { MissingObject } from './absence.js';
 import { findCreatingWorkloads, predictObjects, wouldProvideObject } from './creators.js';
 import { candidateNames, confusableKinds } from './explain-absence.js';
 import { listReferences } from './list-references.js';
+import { allowsVerb, rulesOf } from './permissions.js';
 
 /** Whether the project shows that it was meant to have the missing object itself. */
 export const hasSignOfMistake = (absence: MissingObject): boolean =>
@@ -50,34 +53,49 @@ function hasWrongName({ subject, target }: MissingObject): boolean {
       .customResources(target.namespace)
       .flatMap(({ object }) => (object.kind === kind ? object.metadata.name : [])),
   ];
-  const stems = names.map((it) => it.replace(generatedSuffix, ''));
-  // The reference lacks the hash or the prefix that kustomize or a chart has given the object.
-  if (stems.some((it) => it === name || it.endsWith(`-${name}`))) return true;
   const createdNames = findCreatingWorkloads(subject, target).flatMap((it) => it.names);
-  if (correctTypo(name, [...stems, ...createdNames]) !== undefined) return true;
-  // A looser likeness, as of `shop-tls` and `shop`, counts only if nothing uses the other object.
-  const similar = findNameToSuggest(
-    name,
-    names.filter((it) => !isReferenced(subject, kind, it)),
-  );
-  return similar !== undefined && !kind.endsWith('Role');
+  const stemOf = (it: string): string => it.replace(generatedSuffix, '');
+  // The reference lacks the hash that kustomize has given the object.
+  if (names.map(stemOf).includes(name)) return true;
+  if ([...names.map(stemOf), ...createdNames].some((it) => isCertainTypo(name, it))) return true;
+
+  // A looser likeness counts only if nothing uses the other object, because a project may well use
+  // its own `app-secret` and the cluster's `api-secret`.
+  const isUnused = (it: string): boolean => !isReferenced(subject, kind, it);
+  const unusedStems = names.filter(isUnused).map(stemOf);
+  // The reference lacks the prefix that kustomize or a chart has given the object.
+  if (unusedStems.some((it) => it.endsWith(`-${name}`))) return true;
+  if (correctTypo(name, [...unusedStems, ...createdNames.filter(isUnused)]) !== undefined)
+    return true;
+  return !kind.endsWith('Role') && findNameToSuggest(name, unusedStems) !== undefined;
 }
 
 /**
- * After a rename, a ConfigMap is left that no object mentions. One with labels does not count,
- * because a program may find it by those.
+ * After a rename, a ConfigMap is left that no object mentions. One with a label that no workload has,
+ * such as `grafana_dashboard`, does not count, because a program may find it by that label.
  */
 function leavesConfigMapUnused({ subject, target }: MissingObject): boolean {
   if (target.kind !== 'ConfigMap') return false;
   const own = listOwnObjects(subject);
+  const { snapshot, namespace = '' } = subject;
+  const pods = own.flatMap((entry) => podOf(entry) ?? []);
+  // A controller such as Argo Rollouts reads its ConfigMaps through the API, under fixed names.
+  if (pods.some((pod) => allowsVerb(rulesOf(pod, namespace, snapshot), 'get', 'configmaps')))
+    return false;
+  const workloads = own.filter((entry) => podOf(entry) !== undefined).map(({ object }) => object);
+  const workloadLabels = new Set([...workloads, ...pods].flatMap(listLabels));
   const isMentioned = (configMap: Entry): boolean =>
     own.some(
       (it) => it !== configMap && stringifyJson(it.object).includes(configMap.object.metadata.name),
     );
   return own
-    .filter(({ type, object }) => type === 'ConfigMap' && object.metadata.labels === undefined)
+    .filter(({ type }) => type === 'ConfigMap')
+    .filter(({ object }) => listLabels(object).every((it) => workloadLabels.has(it)))
     .some((it) => !isMentioned(it));
 }
+
+const listLabels = ({ metadata }: Pick<AnyObject, 'metadata'>): string[] =>
+  Object.entries(metadata.labels ?? {}).map(([key, value]) => `${key}=${value}`);
 
 /** Whether the project has a ServiceAccount without any binding, for which a wrong one may be meant. */
 export function hasUnboundAccount({ snapshot }: Subject, namespace: string | undefined): boolean {
@@ -103,6 +121,8 @@ const listOwnObjects = (subject: Subject): Entry[] =>
   );
 
 const isReferenced = (subject: Subject, kind: string, name: string): boolean =>
-  listOwnObjects(subject).some((entry) =>
-    [...listReferences(entry)].some((it) => it.kind === kind && it.name === name),
-  );
+  listOwnObjects(subject).some((entry) => {
+    const pod = podOf(entry);
+    const ofPod = pod === undefined ? [] : requiredReferences(pod, { includesOptional: true });
+    return [...listReferences(entry), ...ofPod].some((it) => it.kind === kind && it.name === name);
+  });
