@@ -204,6 +204,8 @@ export interface TryReport extends CheckerReport {
   readonly notRendered?: readonly UnrenderedSource[];
   /** The custom resources that no CRD has validated. It is absent if there are none. */
   readonly notValidated?: readonly ObjectName[];
+  /** The names of the charts whose values.schema.json was applied without its URLs. It is absent if there are none. */
+  readonly partialSchemas?: readonly string[];
   /** The HelmReleases that `onlyChanged` has not installed. It is absent if there are none. */
   readonly leftOut?: readonly ObjectName[];
   /**

@@ -117,6 +117,7 @@ export function mergeReports(
   const newlyAccepted = withoutRepeats(reports.flatMap((it) => it.newlyAccepted ?? []));
   const unusedValuesFiles = reports.flatMap((it) => it.unusedValuesFiles ?? []);
   const unrenderedTemplates = reports.flatMap((it) => it.unrenderedTemplates ?? []);
+  const partialSchemas = reports.flatMap((it) => it.partialSchemas ?? []);
   const excusedFiles = reports.flatMap((it) => it.excusedFiles ?? []);
   const unlistedFiles = reports.flatMap((it) => it.unlistedFiles ?? []);
   return {
@@ -138,6 +139,7 @@ export function mergeReports(
     ...(excusedFiles.length > 0 && { excusedFiles }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
+    ...(partialSchemas.length > 0 && { partialSchemas }),
     ...(uncheckedFiles.length > 0 && { uncheckedFiles }),
   };
 }

@@ -143,6 +143,8 @@ export interface ValidateReport {
   readonly unlistedFiles?: readonly string[];
   /** The values files in a rendered chart that none of its cases has used. Absent if none. */
   readonly unusedValuesFiles?: readonly string[];
+  /** The names of the charts whose values.schema.json was applied without its URLs. Absent if none. */
+  readonly partialSchemas?: readonly string[];
   /**
    * The files and roots that were not checked in full, because of `preprocessed` or a finding that
    * the baseline accepts. Absent if none.

@@ -38,11 +38,13 @@ export function listPartlyCheckedFiles(
     .filter((input) => hasObjects(results.get(input)))
     .map(({ name }) => name);
   const uncheckedFiles = listUncheckedFiles(decisions);
+  const partialSchemas = inputs.deployed.flatMap((it) => [...it.partialSchemas]).sort();
   return {
     ...(unrenderedTemplates.length > 0 && { unrenderedTemplates }),
     ...(excusedFiles.length > 0 && { excusedFiles }),
     ...(unlistedFiles.length > 0 && { unlistedFiles }),
     ...(unusedValuesFiles.length > 0 && { unusedValuesFiles }),
+    ...(partialSchemas.length > 0 && { partialSchemas }),
     ...(uncheckedFiles.length > 0 && { uncheckedFiles }),
   };
 }

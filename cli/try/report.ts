@@ -245,9 +245,15 @@ export function describeNotChecked(reports: readonly TryReport[]): string {
   return [
     describeUnrenderedSources(reports),
     describeNotValidated(reports),
+    describePartialSchemas(reports),
     describeAssumedObjects(reports),
     leftOut,
   ].join('');
+}
+
+function describePartialSchemas(reports: readonly TryReport[]): string {
+  const { size } = new Set(reports.flatMap(({ partialSchemas = [] }) => partialSchemas));
+  return size === 0 ? '' : ` Skipped the remote parts of ${pluralize(size, 'values schema')}.`;
 }
 
 function describeAssumedObjects(reports: readonly TryReport[]): string {

@@ -104,7 +104,7 @@ export const summarizeBaseline = ({ accepted = [] }: Pick<ValidateReport, 'accep
   describeCount(accepted.length, 'finding', (it) => `${it} accepted by the baseline`);
 
 function formatNotChecked(report: ValidateReport, options: ValidateOptions): string {
-  const { counts } = report;
+  const { counts, partialSchemas = [] } = report;
   const unchecked = [
     describeCount(
       counts.objectsWithoutSchema,
@@ -120,6 +120,11 @@ function formatNotChecked(report: ValidateReport, options: ValidateOptions): str
     summarizeTemplates(report, options),
     summarizeUnusedFiles(report),
     summarizeUncheckedFiles(report),
+    describeCount(
+      partialSchemas.length,
+      'values schema',
+      (it) => `the remote parts of ${it} (${listFirst(partialSchemas)}); use try --download`,
+    ),
     describeCount(counts.chartTemplates, 'chart template', (it) => it),
     describeCount(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
     describeCount(counts.skippedObjects, 'skipped object', (it) => it),
@@ -142,6 +147,7 @@ function countUnchecked(report: ValidateReport): string[] {
     [notRendered.length - chartCount, 'delivery', 'deliveries'],
     [unrenderedTemplates.length + counts.chartTemplates, 'template'],
     [files.size, 'file'],
+    [report.partialSchemas?.length ?? 0, 'values schema'],
     [counts.objectsWithoutSchema, 'object without a schema', 'objects without a schema'],
     [counts.incompleteObjects, 'partial object'],
     [counts.skippedObjects, 'skipped object'],

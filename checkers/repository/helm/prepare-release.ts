@@ -23,9 +23,10 @@ import {
 import { listInputs } from './project-inputs.js';
 import { isInside, portablePath } from '../files/root.js';
 import { requireHelm } from './helm-template.js';
-import { describeFileReference, hasRemoteReference } from './schema-references.js';
+import { makeOfflineChart } from './offline-chart.js';
+import { describeFileReference } from './schema-references.js';
 import { digestOf } from '../model/render-cache.js';
-import type { DeliveryContext, ProjectContext, Release } from '../model/delivery.js';
+import type { DeliveryContext, ProjectContext, Release, RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { rethrowAsNotRendered } from './locate-remote-chart.js';
@@ -120,7 +121,7 @@ export async function prepareRelease(
     digest,
     chartName: chart.name,
     chartDigest: chart.digest,
-    hasRemoteSchema: chart.hasRemoteSchema,
+    partialSchemas: chart.partialSchemas,
     askedApis,
     mayDefineGroup,
   };
@@ -132,7 +133,9 @@ const replacesValues = ({ replacesDefaultValues = false, files }: ChartSource): 
 /** @throws NotRendered */
 export async function prepareChart(
   request: ChartSource,
-  context: ProjectContext & Pick<DependencyContext, 'omitsMissing'>,
+  context: ProjectContext &
+    Pick<RenderContext, 'isOffline'> &
+    Pick<DependencyContext, 'omitsMissing'>,
 ): Promise<PreparedChart> {
   const { path, pulled } = request;
   const { directory, repository } = context;
@@ -151,13 +154,13 @@ export async function prepareChart(
   const { contents, isEdited } = readChartFiles(unpacked, request, reader);
   const groups = new Set([...contents.values()].flatMap(listCrdGroups));
   const hasArchives = [...contents.keys()].some(isArchive);
+  const edited = isEdited ? await writeChartFiles(contents, directory) : complete.path;
   return {
-    path: isEdited ? await writeChartFiles(contents, directory) : complete.path,
+    ...(await makeOfflineChart(edited, charts, context)),
     // Helm reports a Chart.yaml that is missing or invalid.
     name: getText(readYamlOrEmpty(join(unpacked, 'Chart.yaml')), 'name'),
     digest: digestOf(...[...contents].flat()),
     complete,
-    hasRemoteSchema: hasRemoteReference(charts),
     askedApis: findAskedApis(charts),
     mayDefineGroup: (group) => hasArchives || groups.has(group),
   };

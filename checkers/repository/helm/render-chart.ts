@@ -28,7 +28,7 @@ export type Deployer = keyof typeof deployers;
 
 /** One chart with one set of values. */
 export interface ChartInput extends Pick<HelmRun, 'chart' | 'values'> {
-  readonly prepared: Pick<PreparedChart, 'path' | 'askedApis' | 'hasRemoteSchema'>;
+  readonly prepared: Pick<PreparedChart, 'path' | 'askedApis' | 'partialSchemas'>;
   /** The name of the release. */
   readonly name: string;
   readonly namespace: string;
@@ -45,7 +45,8 @@ export interface ChartRendering extends TemplateOutput, HelmResult {
   readonly run: HelmRun;
 }
 
-interface ChartContext extends HelmContext, Pick<RenderContext, 'cache' | 'secrets' | 'isOffline'> {
+interface ChartContext
+  extends HelmContext, Pick<RenderContext, 'cache' | 'secrets' | 'partialSchemas'> {
   readonly capabilities: Capabilities;
 }
 
@@ -56,6 +57,7 @@ export async function renderChart(
   context: ChartContext,
 ): Promise<ChartRendering> {
   const { capabilities, secrets } = context;
+  for (const name of input.prepared.partialSchemas) context.partialSchemas?.add(name);
   const { names } = input.prepared.askedApis;
   const provided = names.filter((api) => capabilities.hasCrd?.(api) === true);
   let result = await runWithApis(provided, input, deployer, context);
@@ -114,9 +116,9 @@ async function runWithApis(
 
 /** Each value is joined to its flag, so that none can become a flag itself. */
 function listArguments(
-  { name, namespace, prepared, assignments, flags = [] }: ChartInput,
+  { name, namespace, assignments, flags = [] }: ChartInput,
   deployer: Deployer,
-  { capabilities: { kubeVersion = '' }, isOffline = false }: ChartContext,
+  { capabilities: { kubeVersion = '' } }: ChartContext,
 ): string[] {
   return [
     name,
@@ -125,7 +127,6 @@ function listArguments(
     ...flags,
     ...(assignments?.set ?? []).map((it) => `--set=${it}`),
     ...(assignments?.setString ?? []).map((it) => `--set-string=${it}`),
-    ...(isOffline && prepared.hasRemoteSchema ? ['--skip-schema-validation'] : []),
     ...(kubeVersion === '' ? [] : [`--kube-version=${kubeVersion}`]),
   ];
 }

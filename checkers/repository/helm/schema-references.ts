@@ -31,7 +31,7 @@ const isLocal = (reference: string): boolean =>
   reference.startsWith('#') || metaSchema.test(reference);
 
 /** Helm itself rejects a schema that is not JSON. */
-const readSchema = (chart: string): Json =>
+export const readSchema = (chart: string): Json =>
   // Safe because JSON.parse returns JSON.
   fallBackOnError(null, () => JSON.parse(readText(join(chart, 'values.schema.json'))) as Json);
 
@@ -43,8 +43,36 @@ export function describeFileReference(charts: readonly string[]): string | undef
   return `the reference ${JSON.stringify(reference)} of a values.schema.json leads out of the repository`;
 }
 
-export const hasRemoteReference = (charts: readonly string[]): boolean =>
-  !listStrings(charts.map(readSchema), referenceKeywords).every(isLocal);
+export const hasRemoteReference = (chart: string): boolean =>
+  !listStrings(readSchema(chart), referenceKeywords).every(isLocal);
+
+/**
+ * This part of a meta-schema, which Helm has built in, accepts any value. A reference to it leaves
+ * the keywords beside `$ref` as they were: ignored up to draft 7, and applied in later drafts.
+ */
+const anyValue = 'http://json-schema.org/draft-07/schema#/properties/default';
+
+/** The keys below these keywords are names, which may equal a keyword. */
+const nameMaps = ['properties', 'patternProperties', 'definitions', '$defs', 'dependentSchemas'];
+
+/** Whether a keyword could reject a valid value once a reference accepts everything. */
+function needsExactReferences(keyword: string, value: Json | undefined): boolean {
+  if (['unevaluatedProperties', 'unevaluatedItems', 'maxContains'].includes(keyword)) return true;
+  return ['oneOf', 'not', 'if'].includes(keyword) && listStrings(value, ['$ref']).length > 0;
+}
+
+/** Returns a schema that accepts all that the given one does, and needs no download. */
+export function withoutRemoteReferences(schema: Json, hasNames = false): Json {
+  if (Array.isArray(schema)) return schema.map((item) => withoutRemoteReferences(item));
+  if (!isJsonObject(schema)) return schema;
+  const entries = Object.entries(schema).flatMap(([key, value = null]): [string, Json][] => {
+    if (typeof value === 'string' && referenceKeywords.includes(foldKey(key)) && !isLocal(value))
+      return foldKey(key) === '$schema' ? [] : [[key, anyValue]];
+    if (!hasNames && needsExactReferences(key, value)) return [];
+    return [[key, withoutRemoteReferences(value, !hasNames && nameMaps.includes(key))]];
+  });
+  return Object.fromEntries(entries);
+}
 
 /** Collects the strings of the fields, in any case. `key` is the one under which `value` stands. */
 function listStrings(value: Json | undefined, fields: readonly string[], key = ''): string[] {

@@ -80,8 +80,8 @@ export interface PreparedChart {
   readonly name: string;
   readonly digest: string;
   readonly complete: CompleteChart;
-  /** Whether Helm would download a part of a values.schema.json. */
-  readonly hasRemoteSchema: boolean;
+  /** The names of the chart and the subcharts whose values.schema.json lacks its remote parts in `path`. */
+  readonly partialSchemas: readonly string[];
   readonly askedApis: AskedApis;
   readonly mayDefineGroup: (group: string) => boolean;
 }

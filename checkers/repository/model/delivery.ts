@@ -39,6 +39,8 @@ export interface RenderContext extends ProjectContext {
   readonly isLocalOnly?: (file: string) => boolean;
   /** Whether no schema of a chart may make Helm open a connection. */
   readonly isOffline?: boolean;
+  /** Collects the names of the charts that were rendered without the remote parts of their schema. */
+  readonly partialSchemas?: Set<string>;
 }
 
 /** Without a known release, each field has the value of the older ones. */
@@ -96,7 +98,7 @@ export interface Release {
   readonly chartName: string;
   /** The digest of the chart's files, without the values. */
   readonly chartDigest: string;
-  readonly hasRemoteSchema: boolean;
+  readonly partialSchemas: readonly string[];
   /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
   readonly askedApis: AskedApis;
   /** Whether the chart's text may have a CRD of the API group. It needs no rendering. */

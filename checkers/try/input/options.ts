@@ -43,6 +43,8 @@ export interface TrySettings extends TryOptions, CaseSettings {
   readonly runsInRealTime: boolean;
   /** All trials of a run share it. */
   readonly secrets: KnownSecrets;
+  /** All trials add the names of the charts that were rendered without the remote parts of their schema. */
+  readonly partialSchemas: Set<string>;
   readonly phases: readonly TryPhase[];
   /** The phases as the user has given them. */
   readonly namedPhases: readonly TryPhase[] | undefined;
@@ -107,6 +109,7 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
   return {
     ...options,
     secrets,
+    partialSchemas: new Set(),
     filename,
     command,
     runsInRealTime: command.length > 0 && !hasPhases,

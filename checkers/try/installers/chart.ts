@@ -9,7 +9,7 @@ import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { addDependencies, MissingDependency } from '../../repository/helm/dependencies.js';
 import { describeUnsafeChart } from '../../repository/helm/prepare-release.js';
 import { ChartUnavailable } from '../../repository/helm/remote-chart.js';
-import { hasRemoteReference } from '../../repository/helm/schema-references.js';
+import { makeOfflineChart } from '../../repository/helm/offline-chart.js';
 import { findAskedApis } from '../../repository/helm/asked-apis.js';
 import {
   copyChart,
@@ -47,13 +47,13 @@ export async function loadChart(
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
   const complete = await completeChart(source, directory, workspace);
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
-  const { chart, charts } = await openChart(complete.path, settings, workspace);
+  const { chart, charts, partialSchemas } = await openChart(complete.path, settings, workspace);
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = findAskedApis(charts);
   const releaseWith = (helmName: string): HelmRelease =>
     new HelmRelease(helmName, source, workspace, askedApis, {
       downloads: complete,
-      hasRemoteSchema: hasRemoteReference(charts),
+      partialSchemas,
       isOldVersion: settings.isOldVersion === true,
     });
   const release = releaseWith(releaseName);
@@ -123,17 +123,22 @@ function completeChart(
  */
 async function openChart(
   path: string,
-  { confineToRepository }: TrySettings,
+  { confineToRepository, download }: TrySettings,
   workspace: Workspace,
-): Promise<{ chart: string; charts: string[] }> {
-  const unpacked = unpackWithSubcharts(path, workspace.directory);
+): Promise<{ chart: string; charts: string[]; partialSchemas: readonly string[] }> {
+  const { directory } = workspace;
+  const isConfined = confineToRepository !== false;
+  const unpacked = unpackWithSubcharts(path, directory);
   // Helm reports an archive that cannot be read.
-  if (confineToRepository === false)
-    return { chart: path, charts: await unpacked.catch(() => [path]) };
-  const charts = await unpacked;
-  const refusal = describeUnsafeChart(charts);
+  const charts = await (isConfined ? unpacked : unpacked.catch(() => [path]));
+  const refusal = isConfined ? describeUnsafeChart(charts) : undefined;
   if (refusal !== undefined) throw new UsageError(refusal);
-  return { chart: await confineChart(path, workspace), charts };
+  const chart = isConfined ? await confineChart(path, workspace) : path;
+  const offline = await makeOfflineChart(chart, charts, {
+    directory,
+    isOffline: download !== true,
+  });
+  return { chart: offline.path, charts, partialSchemas: offline.partialSchemas };
 }
 
 /** Resolves to the directory to give to Helm, which would otherwise let a template read `.git`. */

@@ -125,8 +125,8 @@ interface ReleaseOptions {
   /** Default: the namespace of the run. */
   readonly namespace?: string;
   readonly downloads: Downloads;
-  /** Whether a values.schema.json refers to a URL, which Helm would request. */
-  readonly hasRemoteSchema: boolean;
+  /** The names of the charts whose values.schema.json lacks its remote parts. */
+  readonly partialSchemas: readonly string[];
   /** An old version is installed even if it loses an object, so that its fix can be checked. */
   readonly isOldVersion?: boolean;
 }
@@ -146,7 +146,7 @@ export class HelmRelease {
   readonly #askedApis: AskedApis;
   readonly #namespace: string | undefined;
   readonly #downloads: Downloads;
-  readonly #hasRemoteSchema: boolean;
+  readonly #partialSchemas: readonly string[];
   readonly #isOldVersion: boolean;
 
   constructor(
@@ -154,12 +154,12 @@ export class HelmRelease {
     userChartPath: string,
     workspace: ReleaseWorkspace,
     askedApis: AskedApis,
-    { namespace, downloads, hasRemoteSchema, isOldVersion = false }: ReleaseOptions,
+    { namespace, downloads, partialSchemas, isOldVersion = false }: ReleaseOptions,
   ) {
     this.#isOldVersion = isOldVersion;
     this.#downloads = downloads;
     this.#namespace = namespace;
-    this.#hasRemoteSchema = hasRemoteSchema;
+    this.#partialSchemas = partialSchemas;
     this.#name = name;
     this.#userChartPath = userChartPath;
     this.#workspace = workspace;
@@ -173,7 +173,7 @@ export class HelmRelease {
     const { mergeErrors } = await this.#provideMissing(trial, operation);
     if (mergeErrors.length > 0 && !this.#isOldVersion) return { ok: false, errors: mergeErrors };
     const { verb, values, deployFlags = [] } = operation;
-    return this.run(trial, [verb, ...this.#argumentsOf(trial, operation), ...deployFlags], values);
+    return this.run(trial, [verb, ...this.#argumentsOf(operation), ...deployFlags], values);
   }
 
   /** Returns the numbers of a version such as `v3.19.0+g3d8990f`. */
@@ -194,12 +194,7 @@ export class HelmRelease {
       return undefined;
     }
     // Only a dry run on the server lets `lookup` find objects.
-    const args = [
-      'upgrade',
-      ...this.#argumentsOf(trial, operation),
-      '--reuse-values',
-      '--dry-run=server',
-    ];
+    const args = ['upgrade', ...this.#argumentsOf(operation), '--reuse-values', '--dry-run=server'];
     const { exitCode, stderr } = await this.#spawnHelm(trial, args);
     const error = errorOf(stderr).replace(/^UPGRADE FAILED: /, '');
     if (exitCode === 0 || !renderingError.test(error)) return undefined;
@@ -276,14 +271,9 @@ export class HelmRelease {
     ];
   }
 
-  #argumentsOf(trial: Trial, { chart, values, flags = [] }: HelmOperation): string[] {
+  #argumentsOf({ chart, values, flags = [] }: HelmOperation): string[] {
     const files = values.files.map((file) => this.#workspace.valuesCopies.get(file) ?? file);
-    const schemaFlags = this.#skipsSchema(trial) ? ['--skip-schema-validation'] : [];
-    return [this.#name, chart, ...valueFlags({ ...values, files }), ...flags, ...schemaFlags];
-  }
-
-  #skipsSchema({ settings }: Trial): boolean {
-    return this.#hasRemoteSchema && settings.download !== true;
+    return [this.#name, chart, ...valueFlags({ ...values, files }), ...flags];
   }
 
   /**
@@ -338,15 +328,11 @@ export class HelmRelease {
   /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
     this.#recordDownloads(trial);
-    if (this.#skipsSchema(trial))
-      trial.stepLog.notChecked.push(
-        `the values of ${this.#userChartPath} against its schema, which refers to a URL; pass --download`,
-      );
     const { verb, chart, values, flags = [], digest, deployer = 'helm' } = operation;
-    const { signal, secrets } = trial.settings;
+    const { signal, secrets, partialSchemas } = trial.settings;
     const input = {
       chart: this.#userChartPath,
-      prepared: { path: chart, askedApis: this.#askedApis, hasRemoteSchema: this.#hasRemoteSchema },
+      prepared: { path: chart, askedApis: this.#askedApis, partialSchemas: this.#partialSchemas },
       name: this.#name,
       namespace: this.#namespaceIn(trial),
       values: readValuesCopies(values, this.#workspace),
@@ -364,7 +350,7 @@ export class HelmRelease {
       ...this.#workspace,
       signal,
       secrets,
-      isOffline: trial.settings.download !== true,
+      partialSchemas,
       env: this.#environmentOf(trial),
       capabilities: { kubeVersion: await readGitVersion(trial), apiVersions: [...capabilities] },
     }).catch((error: unknown) => {

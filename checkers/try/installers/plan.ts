@@ -151,7 +151,7 @@ async function loadVersion(
     rejectsMergedObjects: settings.isOldVersion !== true,
   });
   const { directory, charts, cache } = workspace;
-  const { signal, secrets } = settings;
+  const { signal, secrets, partialSchemas } = settings;
   const isOffline = settings.download !== true;
   const context = {
     repository,
@@ -161,6 +161,7 @@ async function loadVersion(
     signal,
     secrets,
     isOffline,
+    partialSchemas,
     requireBuildable: requireVisiblePaths,
   };
   return { project: await loadByFormat(path, settings, workspace, context), context };

@@ -57,6 +57,9 @@ export function buildReport(
     notes: notes.map(namingTemplate),
     ...(notRendered.length > 0 && { notRendered }),
     ...(notValidated.length > 0 && { notValidated: notValidated.map(nameOf) }),
+    ...(settings.partialSchemas.size > 0 && {
+      partialSchemas: [...settings.partialSchemas].sort(),
+    }),
     ...(trial.gitOps.leftOut.length > 0 && {
       leftOut: trial.gitOps.leftOut.map((it) => it.object),
     }),

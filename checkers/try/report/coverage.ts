@@ -23,6 +23,9 @@ export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResu
     ...trial.gitOps.coverage.notChecked,
     ...describeOtherScenarios(trial, plan, results),
     ...new Set(results.notChecked),
+    ...[...trial.settings.partialSchemas].map(
+      (chart) => `the values of ${chart} for which its schema refers to a URL; pass --download`,
+    ),
     'images, what containers do, and optional references',
     'references in annotations, arguments and configuration files',
   ];

@@ -36,6 +36,7 @@ export class DeployedResults implements Deployed {
   readonly usedValues = new Set<string>();
   /** The real paths of the templates and subchart archives that have yielded an object. */
   readonly usedTemplates = new Set<string>();
+  readonly partialSchemas = new Set<string>();
   readonly usedPatterns = new Set<string>();
   /** The directory for temporary files. */
   readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));

@@ -34,6 +34,8 @@ export interface Deployed {
   readonly usedPatterns: ReadonlySet<string>;
   /** The real paths of the values files with which a chart was rendered. */
   readonly usedValues: ReadonlySet<string>;
+  /** The names of the charts that were rendered without the remote parts of their schema. */
+  readonly partialSchemas: ReadonlySet<string>;
   /**
    * The repository from which the run must load further CRDs, to give the same verdict as a run on
    * all its files. It is undefined if all files are selected, or if nothing was rendered.

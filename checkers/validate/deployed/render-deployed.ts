@@ -104,6 +104,7 @@ class RepositoryRenderer {
       // Helm must not fetch a URL in a chart's values.schema.json. Downloads of charts are
       // separate.
       isOffline: true,
+      partialSchemas: results.partialSchemas,
       // A file that Git ignores is in no commit, so Flux and Argo CD do not see it. A file that is
       // tracked although it matches `.gitignore` is in the survey, and so is not local only.
       isLocalOnly: (file) => !surveyedFiles.has(file) && isIgnoredByGit(file),

@@ -23,6 +23,8 @@ export function createGitOpsContext(project: ProjectContext, trial: Trial): GitO
     ...project,
     trial,
     signal,
+    isOffline: trial.settings.download !== true,
+    partialSchemas: trial.settings.partialSchemas,
     manifests: trial.origins,
     flux: findFluxInstallation(trial.origins.listCurrentManifests()),
     defaultNamespace: namespace,
@@ -62,7 +64,7 @@ export function helmOf(release: Release, trial: Trial): HelmRelease {
     return new HelmRelease(name, displayPath, workspace, askedApis, {
       namespace,
       downloads: { ...downloads, declaration },
-      hasRemoteSchema: release.hasRemoteSchema,
+      partialSchemas: release.partialSchemas,
     });
   });
 }

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
@@ -187,8 +187,20 @@ describe('the connections of try', () => {
     enterRepository({ ...chart('web'), 'web/values.schema.json': { $ref: `${url}/a.json` } });
     const { code, stdout } = await run('web', '--phases=upgrade');
     expect({ code, paths }).toEqual({ code: 0, paths: [] });
-    expect(stdout).toContain('the values of web against its schema, which refers to a URL');
+    expect(stdout).toContain('the values of web for which its schema refers to a URL');
+    expect(stdout).toMatch(/\nPassed.* Skipped the remote parts of 1 values schema\..*\n$/);
     expect((await run('web', '--download')).stdout).toContain("missing property 'absent'");
+  });
+
+  it("do not include a packed subchart's URL, and the rest of its schema applies", async () => {
+    const { paths, url } = await startRecorder({});
+    const properties = { replicas: { type: 'integer' }, probe: { $ref: `${url}/a.json` } };
+    enterRepository({ ...chart('web'), ...chart('db'), 'db/values.schema.json': { properties } });
+    mkdirSync('web/charts');
+    execFileSync('tar', ['-czf', 'web/charts/db-1.0.0.tgz', 'db']);
+    const { code, stdout } = await run('web', '--phases=install', '--set=db.replicas=many');
+    expect(stdout).toContain('got string, want integer');
+    expect({ code, paths }).toEqual({ code: 1, paths: [] });
   });
 
   it('include a remote base only if a flag covers its URL', async () => {

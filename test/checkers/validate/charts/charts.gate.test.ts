@@ -218,6 +218,30 @@ describe('an untrusted chart', () => {
     const { port, requests } = await startBackend();
     useFiles({ ...chart, 'web/values.schema.json': { $ref: `http://127.0.0.1:${port}/a.json` } });
     expect(await validate()).toMatchObject({ ok: true, counts: { charts: 1 } });
+    expect((await runCli(['validate', '.'])).stdout).toMatch(
+      /not fully checked: .*1 values schema.*\n$/,
+    );
+    expect(requests).toEqual([]);
+  });
+
+  it.each([
+    [{ not: 2, probe: 'a', other: 'a' }, true],
+    [{ not: 'many' }, false],
+  ])('has the local parts of its schema applied to %j', async (extra, ok) => {
+    const { port, requests } = await startBackend();
+    const remote = { $ref: `http://127.0.0.1:${port}/a.json` };
+    const properties = {
+      // A property may have the name of a keyword.
+      not: { $ref: '#/$defs/count' },
+      probe: { oneOf: [{ $ref: '#/$defs/remote' }, { type: 'string' }] },
+      other: { not: remote },
+    };
+    const schema = {
+      $defs: { remote, count: { type: 'integer' } },
+      properties: { extra: { ...remote, properties } },
+    };
+    useFiles({ ...chart, 'web/values.schema.json': schema, 'web/ci/a-values.yaml': { extra } });
+    expect(await validate()).toMatchObject({ ok, partialSchemas: ['web'] });
     expect(requests).toEqual([]);
   });
 
