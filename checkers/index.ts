@@ -48,8 +48,8 @@ export async function tryInstall(options: TryOptions): Promise<TryReport> {
 
 /**
  * Checks several projects and values files as {@link tryInstall} checks one, in parallel child
- * processes. Without `paths`, it reads `.frontdesk.yaml`. Each project with one values file is a
- * "case". The promise resolves even if a case fails.
+ * processes. `.frontdesk.yaml` describes the cluster, and lists the default `paths`. Each project
+ * with one values file is a "case". The promise resolves even if a case fails.
  * @throws ClusterError if an option or the configuration file is invalid, or git lacks the
  *   commit of `upgradeFromRef` or `changedSince`.
  * @example

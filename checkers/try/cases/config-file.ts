@@ -41,7 +41,7 @@ interface ConfigContent extends Pick<
   TryRepositoryOptions,
   'upgradeFromRef' | 'changedSince' | 'failOnWarning' | 'failOnNote'
 > {
-  readonly cluster?: Pick<
+  cluster?: Pick<
     TryRepositoryOptions,
     | 'kubernetesVersion'
     | 'apiVersions'
@@ -65,6 +65,13 @@ interface ProjectContent extends Omit<ProjectOptions, 'ignore'> {
 /** @throws UsageError with the line of the first mistake. */
 export const loadConfig = (file: string): Promise<Config> => new ConfigReader(file).read();
 
+/** Reads only `cluster`, which holds for any project. @throws UsageError as `loadConfig` does. */
+export const loadClusterConfig = async (file: string): Promise<Config> => ({
+  file,
+  options: await new ConfigReader(file).readCluster(),
+  projects: [],
+});
+
 /** Such a file counts as none for `try`. An invalid file does not, so that its error is reported. */
 export const isOnlyForValidate = (file: string): boolean =>
   fallBackOnError(false, () => new SettingsFile(file).keys.join() === 'validate');
@@ -79,8 +86,22 @@ class ConfigReader {
   }
 
   async read(): Promise<Config> {
-    const { cluster = {}, projects = [], ignore, ...others } = this.#settings.read<ConfigContent>();
+    const { projects = [], ignore, ...others } = this.#settings.read<ConfigContent>();
     delete others.validate;
+    delete others.cluster;
+    const cluster = await this.readCluster();
+    await this.#validateEach(['timeout'], others.timeout, parseTimeout);
+    await this.#validateEach(['ignore'], ignore, parseIgnore);
+
+    const options = { ...others, ...cluster, ignore: listOf(ignore) };
+    const entries: ProjectEntry[] = [];
+    for (const [index, project] of projects.entries())
+      entries.push(await this.#readProject(project, ['projects', index]));
+    return { file: this.#settings.file, options, projects: entries };
+  }
+
+  async readCluster(): Promise<TryRepositoryOptions> {
+    const { cluster = {} } = this.#settings.read<ConfigContent>();
     const { manifests, podBehaviorFile, ...clusterOptions } = cluster;
     await this.#validateEach(
       ['cluster', 'kubernetesVersion'],
@@ -92,20 +113,11 @@ class ConfigReader {
     await this.#validateEach(['cluster', 'featureGates'], cluster.featureGates, (text) =>
       parseGates(text, release, (option) => option),
     );
-    await this.#validateEach(['timeout'], others.timeout, parseTimeout);
-    await this.#validateEach(['ignore'], ignore, parseIgnore);
-
-    const options = {
-      ...others,
+    return {
       ...clusterOptions,
-      ignore: listOf(ignore),
       filename: await this.#resolveManifests(manifests),
       podBehaviorFile: await this.#resolveBehaviorFile(podBehaviorFile),
     };
-    const entries: ProjectEntry[] = [];
-    for (const [index, project] of projects.entries())
-      entries.push(await this.#readProject(project, ['projects', index]));
-    return { file: this.#settings.file, options, projects: entries };
   }
 
   /** Returns `cluster.manifests` as values of the flag -f (--filename). */

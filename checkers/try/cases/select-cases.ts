@@ -17,7 +17,7 @@ import { findRepositoryRoot } from '../../repository/files/root.js';
 import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
 import { settingsFileName } from '../../repository/files/settings-file.js';
-import { isOnlyForValidate, loadConfig, type Config } from './config-file.js';
+import { isOnlyForValidate, loadClusterConfig, loadConfig, type Config } from './config-file.js';
 import { confineInputs, rejectComma } from '../input/confinement.js';
 import {
   expandProject,
@@ -61,12 +61,29 @@ const hasPathOrCommand = ({ paths, kustomize, command }: RepositoryRequest): boo
 
 const hasSettingsForTry = (file: string): boolean => existsSync(file) && !isOnlyForValidate(file);
 
-/** The default file is read only if the caller has named nothing to try. */
+/** The whole default file is read only if the caller has named nothing to try. */
 function configFileOf(request: RepositoryRequest): string | undefined {
   if (request.config !== undefined) return request.config;
   const hasInput = hasPathOrCommand(request) || listOf(request.filename).length > 0;
   return !hasInput && hasSettingsForTry(settingsFileName) ? settingsFileName : undefined;
 }
+
+/** A project that the caller names is checked against the same cluster as those that the file lists. */
+async function loadSettings(request: RepositoryRequest): Promise<Config | undefined> {
+  const file = configFileOf(request);
+  if (file !== undefined) return loadConfig(file);
+  // With a command, the server would call the webhooks among the file's manifests.
+  if (listOf(request.command).length > 0) return undefined;
+  const nearest = listSettingsDirectories()
+    .map((directory) => join(directory, settingsFileName))
+    .find(hasSettingsForTry);
+  return nearest === undefined ? undefined : loadClusterConfig(nearest);
+}
+
+const listSettingsDirectories = (): string[] => [
+  '.',
+  relative('.', findRepositoryRoot('.') ?? '.'),
+];
 
 /** Whether the request is for several cases, as far as that shows without reading a file. */
 export function asksForSeveral(request: RepositoryRequest): boolean {
@@ -113,8 +130,7 @@ function withImpliedOptions(request: RepositoryRequest, nameOf: OptionNamer): Re
 }
 
 async function planSelection(request: RepositoryRequest, nameOf: OptionNamer): Promise<Selection> {
-  const configFile = configFileOf(request);
-  const config = configFile === undefined ? undefined : await loadConfig(configFile);
+  const config = await loadSettings(request);
   const parallel = request.parallel ?? Math.min(maxDefaultParallel, availableParallelism());
 
   const entries = await selectEntries(request, config);
@@ -263,7 +279,7 @@ function planWithoutProject(
 /** Returns a message suffix if a configuration file has a similar name, or is in the repository's root. */
 function mentionUnreadConfig(nameOf: OptionNamer): string {
   const names = [settingsFileName, '.frontdesk.yml', 'frontdesk.yaml', 'frontdesk.yml'];
-  const file = ['.', relative('.', findRepositoryRoot('.') ?? '.')]
+  const file = listSettingsDirectories()
     .flatMap((directory) => names.map((name) => join(directory, name)))
     .find(hasSettingsForTry);
   return file === undefined ? '' : `; to read ${file}, give it as ${nameOf('config')}`;

@@ -12,7 +12,7 @@ export interface TryRepositoryOptions extends Omit<TryOptions, 'path' | 'kustomi
   readonly paths?: string | readonly string[] | undefined;
   /** Globs of values files, relative to each chart. Each file is a case of its own. */
   readonly eachValues?: string | readonly string[] | undefined;
-  /** The configuration file. Default: `.frontdesk.yaml`, unless `paths` or `filename` is given. */
+  /** The configuration file. Default: `.frontdesk.yaml`, of which only `cluster` applies to `paths` or `filename`. */
   readonly config?: string | undefined;
   /**
    * Judges only the change since this git commit, branch or tag. It takes the place of `upgradeFromRef`,

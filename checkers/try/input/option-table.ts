@@ -182,7 +182,7 @@ export const repositoryOptionTable = {
   paths: { type: stringOrStrings },
   config: text(
     'FILE',
-    'File with projects and settings. Without PATH, -f, -k or a command, it is .frontdesk.yaml.',
+    'File with projects and settings. Default: .frontdesk.yaml, of which PATH, -f and -k use only the cluster settings, and a command nothing.',
   ),
   eachValues: {
     type: stringOrStrings,

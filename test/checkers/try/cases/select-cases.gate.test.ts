@@ -110,10 +110,22 @@ changedSince: main
     });
   });
 
-  it('is read beside a path or a command only if it is named', async () => {
+  it.each([
+    ['.', { paths: 'charts/web' }, { path: 'charts/web', filename: ['cluster'] }],
+    ['charts', { paths: 'web' }, { path: 'web', filename: ['../cluster'] }],
+    ['.', { filename: 'overlays/prod/app.yaml' }, { filename: 'overlays/prod/app.yaml' }],
+  ])('gives only its cluster settings, in %s, to %j', async (directory, request, expected) => {
+    enterRepository({ ...files, '.frontdesk.yaml': config });
+    process.chdir(directory);
+    const { isSingle, changedSince, cases } = await select(request);
+    expect({ isSingle, changedSince }).toEqual({ isSingle: true, changedSince: undefined });
+    expect(cases).toMatchObject([{ options: { ...expected, kubernetesVersion: '1.33' } }]);
+  });
+
+  it('is read whole beside a path or a command only if it is named', async () => {
     enterRepository({ ...files, '.frontdesk.yaml': config });
     const named = { config: '.frontdesk.yaml' };
-    expect(await select({ paths: 'charts/web' })).toMatchObject({
+    expect(await select({ command: ['true'] })).toMatchObject({
       isSingle: true,
       config: undefined,
     });
