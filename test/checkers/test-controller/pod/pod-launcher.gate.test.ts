@@ -144,7 +144,9 @@ describe('frontdesk test-controller', () => {
   const asPod = '-k config/default --as-pod --sample config/samples --quiet-period 300ms';
 
   itInSandbox('runs a project with one command', () => {
-    const { status, stdout } = run(`${asPod} --faults restart -- node operator.mjs`);
+    // This operator only serves a webhook, so it does not react to the samples.
+    const flags = '--faults restart --accept clean-runs-stuck';
+    const { status, stdout } = run(`${asPod} ${flags} -- node operator.mjs`);
     expect(stdout).toContain('Passed');
     expect(status).toBe(0);
   });
