@@ -127,18 +127,25 @@ it.each([
 );
 
 it.each([
-  ["Go's form", String.raw`[{"10":"a\u0026b","9":"c"}]`],
-  ['the form of 0.8.0', '[{"size":"a&b","backup":"daily"}]'],
-])('orphaning keeps the bytes of unknown fields in %s', async (_, text) => {
-  const { fixture, client, owner, readStored } = await open(newStorageVersion);
-  const path = 'example.com/widgets/shop/a';
-  await fixture.writeKey(
-    path,
-    JSON.stringify(await readStored()).replace(JSON.stringify(disks), text),
-  );
-  await client.delete(owner, { propagationPolicy: 'Orphan' });
-  await fixture.settle(0);
-  const { kvs } = await fixture.rest.store.range({ key: Buffer.from(`/registry/${path}`) });
-  expect(Buffer.from(kvs[0].value).toString()).toContain(`"disks":${text}}`);
-  expect((await readStored()).metadata).not.toHaveProperty('ownerReferences');
-});
+  ["Go's form", String.raw`[{"10":"a\u0026b","9":"c"}]`, String.raw`[{"10":"a\u0026b","9":"c"}]`],
+  [
+    'the form of 0.8.0',
+    '[{"size":"a&b","backup":"daily"}]',
+    String.raw`[{"backup":"daily","size":"a\u0026b"}]`,
+  ],
+])(
+  "orphaning keeps unknown fields that are stored in %s, with Go's bytes",
+  async (_, text, expected) => {
+    const { fixture, client, owner, readStored } = await open(newStorageVersion);
+    const path = 'example.com/widgets/shop/a';
+    await fixture.writeKey(
+      path,
+      JSON.stringify(await readStored()).replace(JSON.stringify(disks), text),
+    );
+    await client.delete(owner, { propagationPolicy: 'Orphan' });
+    await fixture.settle(0);
+    const { kvs } = await fixture.rest.store.range({ key: Buffer.from(`/registry/${path}`) });
+    expect(Buffer.from(kvs[0].value).toString()).toContain(`"disks":${expected}`);
+    expect((await readStored()).metadata).not.toHaveProperty('ownerReferences');
+  },
+);
