@@ -3,21 +3,12 @@
 import Sequencer from '@jest/test-sequencer';
 import { hasPassed } from './passed-files.mjs';
 
-/** These take minutes, mostly in other processes. */
-const slowest =
-  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|rolling|replace-member-dir|power-cuts|recovery|cluster-recovery|member-recovery|membership|leader-election|leader-failover|operator-mistakes|admission-sweeps|apply|apply-deletions)\.(gate|full)\./;
+/** These take long for their size, mostly in other processes. */
+const slow =
+  /\.full\.|\/test\/(abandoned-work|contracts|differential|docs|e2e\/members|store\/upgrade|store-simulation)\/|\/(smoke|replace-member-dir)\./;
 
-/** These are small files, but slow ones. */
-const slow = /\/test\/(contracts\/|differential\/|e2e\/smoke\.|store\/upgrade\/)/;
-
-/** The long files have all started when this share of the short ones has. */
-const longFilesShare = 0.6;
-
-function groupOf({ path }) {
-  if (slowest.test(path)) return 'slowest';
-  if (path.includes('.full.')) return 'long';
-  return slow.test(path) ? 'slow' : 'short';
-}
+/** The slow files have all started when this share of the others has. */
+const slowFilesShare = 0.3;
 
 /** Gives each test a position in the run, at equal distances from 0 to `end`. */
 const spread = (tests, end) =>
@@ -26,12 +17,11 @@ const spread = (tests, end) =>
 export default class SlowestFirst extends Sequencer {
   sort(tests) {
     const sorted = super.sort(tests.filter(({ path }) => !hasPassed(path)));
-    const group = (name) => sorted.filter((test) => groupOf(test) === name);
-    // Long files often wait for timers and elections, so short ones between them keep the cores busy.
-    const mixed = [
-      ...spread(group('long'), longFilesShare),
-      ...spread([...group('slow'), ...group('short')], 1),
-    ].sort((a, b) => a.position - b.position);
-    return [...group('slowest'), ...mixed.map(({ test }) => test)];
+    const slowTests = sorted.filter(({ path }) => slow.test(path));
+    const otherTests = sorted.filter(({ path }) => !slow.test(path));
+    // Slow files often wait for timers and elections, so others between them keep the cores busy.
+    return [...spread(slowTests, slowFilesShare), ...spread(otherTests, 1)]
+      .sort((a, b) => a.position - b.position)
+      .map(({ test }) => test);
   }
 }
