@@ -3,6 +3,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { program } from '../support/program.js';
 import { runCommand, ServerProcess } from '../support/servers/server-process.js';
@@ -134,7 +136,7 @@ it('snapshot save reports an unreachable endpoint', async () => {
   const { code, stderr } = await runCommand([
     'snapshot',
     'save',
-    '/dev/null',
+    join(tmpdir(), `unreachable-${process.pid}.db`),
     '--endpoints=127.0.0.1:1',
   ]);
   expect(stderr).toContain('no etcd answers at 127.0.0.1:1');

@@ -11,4 +11,15 @@ export interface UpgradeStep {
   readonly after: string;
 }
 
-export const upgradeSteps: readonly UpgradeStep[] = [];
+export const upgradeSteps: readonly UpgradeStep[] = [
+  {
+    entry: "Install it in the job's image",
+    file: 'test/docs/own-manifests.test.ts',
+    before: `  process.env.PATH = '';
+  expect(await validateManifests({ paths: '.' })).toMatchObject({
+    ...passed,
+    notRendered: [{ name: 'manifests/charts/shop' }, { name: 'manifests/charts/wiki' }],
+  });`,
+    after: `  expect(await validateManifests({ paths: '.' })).toMatchObject(passed);`,
+  },
+];
