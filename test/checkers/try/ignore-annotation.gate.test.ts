@@ -3,7 +3,10 @@ import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
 import { job } from '../../support/objects/workloads.js';
 import { app, object, secret, usesSecret } from './objects.js';
-import { runTry, write } from './run-try.js';
+import { putProgramsOnPath } from './programs-on-path.js';
+import { runTry, write, writeFiles } from './run-try.js';
+
+putProgramsOnPath();
 
 const ignoring = (patterns: string, manifest) => ({
   ...manifest,
@@ -45,6 +48,21 @@ describe('the annotation frontdesk.test/ignore', () => {
     web.spec.template = ignoring('missing-secret', web.spec.template);
     expect(await runTry('-f', write(web, secret('shop-db')), '--fail-on-note')).toMatchObject({
       code: 0,
+      findings: [{ rule: 'missing-secret', ignored: true }],
+    });
+  });
+
+  it('accepts a finding that only the second installation of a chart has', async () => {
+    const chart = writeFiles({
+      'Chart.yaml': [{ apiVersion: 'v2', name: 'shop', version: '1.0.0' }],
+      'templates/all.yaml': [
+        ignoring('missing-secret', app('a', usesSecret('{{ .Release.Name }}-db'))),
+        secret('shop-db'),
+      ],
+    });
+    expect(await runTry(chart, '--phases=install')).toMatchObject({
+      code: 0,
+      phases: [{ name: 'install', result: 'passed' }],
       findings: [{ rule: 'missing-secret', ignored: true }],
     });
   });

@@ -91,6 +91,13 @@ describe('apply --prune', () => {
     expect(stdout).toContain('configmap/a pruned (dry run)\n');
   });
 
+  it('also looks in the namespace of -n, although no manifest is in it', async () => {
+    await apply([settings('a')], '-n', 'kube-public');
+    const flags = ['--prune', '-lapp=shop', '-n', 'kube-public'];
+    const { stdout } = await apply([{ ...settings('shop'), kind: 'Namespace' }], ...flags);
+    expect(stdout).toBe('namespace/shop created\nconfigmap/a pruned\n');
+  });
+
   it('prunes only the kinds of --prune-allowlist', async () => {
     const account = { ...settings('robot'), kind: 'ServiceAccount' };
     await apply([settings('a'), account]);

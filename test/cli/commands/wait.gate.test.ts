@@ -51,6 +51,18 @@ it.each([
   expect(await result).toEqual({ code: 0, output: `configmap/${name} condition met\n` });
 });
 
+it('wait --for=delete ends if the object was replaced while its watch had expired', async () => {
+  await run('create cm a');
+  const { state, result } = start('wait --for=delete cm/a');
+  await until(() => state.watches === 1);
+  const match = { verb: 'watch', resource: 'configmaps' };
+  cli.inject({ match, action: { type: 'watch-stall' }, times: 1 });
+  await run('delete cm a --wait=false');
+  await run('create cm a');
+  cli.inject({ match, action: { type: 'watch-expiry' }, times: 1 });
+  expect(await result).toEqual({ code: 0, output: 'configmap/a condition met\n' });
+});
+
 it('wait fails at once if the object is deleted', async () => {
   await run('create cm a');
   const { state, result } = start('wait --for=condition=Ready cm/a --timeout=1h');

@@ -75,6 +75,11 @@ test.each([
   ['recreates by emptying first', [web(10, recreate), set(2, 10)], { v2: 0 }],
   ['recreates once no Pod runs', [web(10, recreate), set(2, 0)], { new: 10 }],
   [
+    'recreates although a failed Pod remains',
+    [web(10, recreate), set(2, 0), ownedPod(set(2, 0), 'a', { phase: 'Failed' })],
+    { new: 10 },
+  ],
+  [
     'does not recreate while a Pod runs',
     [web(10, recreate), set(2, 0), ownedPod(set(2, 0), 'a')],
     {},

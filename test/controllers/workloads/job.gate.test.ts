@@ -128,6 +128,7 @@ test.each([
   ['PodFailurePolicy', { spec: onExitCode('FailJob', 'NotIn', [1]), pods: [failed] }],
   [undefined, { spec: onExitCode('FailJob', 'In', [1]), pods: [failed] }],
   ['DeadlineExceeded', { spec: { activeDeadlineSeconds: 5 }, pods: [{}], seconds: 5 }],
+  [undefined, { spec: { activeDeadlineSeconds: 5 }, status: { startTime: timeAt(1) }, seconds: 5 }],
   ['JobSuspended', { spec: { activeDeadlineSeconds: 5, suspend: true }, seconds: 5 }],
   [
     'MaxFailedIndexesExceeded',

@@ -230,8 +230,11 @@ it('Pod admission waits briefly for the default ServiceAccount, but not for othe
     await expect(pod('other', { serviceAccountName: 'other' })).rejects.toThrow(
       'error looking up service account default/other: serviceaccount "other" not found',
     );
-    await client.create(serviceAccount('default'));
-    expect(await early).toMatchObject({ spec: { serviceAccountName: 'default' } });
+    const imagePullSecrets = [{ name: 'registry' }];
+    await client.create({ ...serviceAccount('default'), imagePullSecrets });
+    expect(await early).toMatchObject({
+      spec: { serviceAccountName: 'default', imagePullSecrets },
+    });
   } finally {
     await bare.stop();
   }

@@ -70,6 +70,14 @@ describe('eviction', () => {
     },
   );
 
+  it('adds no finalizer to a Pod whose graceful deletion is pending', async () => {
+    await pod('p', { nodeName: 'n' });
+    await fixture.request('delete', { ...pods, name: 'p' });
+    const body = { metadata: { name: 'p' }, deleteOptions: { propagationPolicy: 'Orphan' } };
+    await fixture.request('create', { ...eviction, body });
+    expect((await fixture.get({ ...pods, name: 'p' })).metadata.finalizers).toBeUndefined();
+  });
+
   it('accepts policy/v1beta1', async () => {
     await pod('p');
     const body = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'p' } };

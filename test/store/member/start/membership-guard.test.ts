@@ -10,12 +10,12 @@ const hourMs = 3_600_000;
 const caller = { urls: [urlOf('a')], hasLeader: true };
 
 function startGuard(diskName, targetName, overrides = {}) {
-  const { clusterId, memberId, membership, self, peers, history } = diskCases[diskName];
+  const { clusterId, memberId, membership, self, peers, history, removedIds } = diskCases[diskName];
   const clock = new SteppedClock();
   const stopping = new AbortController();
   onTestFinished(() => stopping.abort());
   const run = { target: targetName, questions: 0, notices: [], failures: [], clock, stopping };
-  const members = { get: () => self, list: () => [self, ...peers], removed: [] };
+  const members = { get: () => self, list: () => [self, ...peers], removed: removedIds };
   run.replica = {
     identity: { clusterId, memberId },
     membership,
@@ -121,11 +121,14 @@ it.each([
   expect(failures).toEqual([]);
 });
 
-it('a restored member ignores a former member that has no leader', () => {
-  const { guard, failures } = startGuard('restored', 'none');
-  guard.onForeignCaller({ ...caller, hasLeader: false });
-  expect(failures).toEqual([]);
-});
+it.each(['restored', 'alone after removals'])(
+  'a member that is %s ignores a former member that has no leader',
+  (disk) => {
+    const { guard, failures } = startGuard(disk, 'none');
+    guard.onForeignCaller({ ...caller, hasLeader: false });
+    expect(failures).toEqual([]);
+  },
+);
 
 it('a member with peers warns of a target that stays down, and then asks only hourly', async () => {
   const run = startGuard('with peers', 'silent');
