@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { startCluster } from '../../../cluster/index.js';
 import { testCluster } from '../../../cluster/testing/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
