@@ -176,11 +176,9 @@ describe('try with Flux', () => {
 
   it('warns about a near miss of a source, and says that the release was not rendered', async () => {
     const { stdout } = await runCli(['try', fixture('inputs/flux-release'), '--phases=install']);
+    expect(stdout).toMatch(/warning: OCIRepository "shpo" not found .*did you mean "shop"/);
     expect(stdout).toMatch(
-      /warning in install: OCIRepository "shpo" not found .*did you mean "shop"/,
-    );
-    expect(stdout).toMatch(
-      /no workloads\. HelmRelease default\/shop was not rendered\. No container.*\n$/,
+      /Failed: 2 warnings\. HelmRelease default\/shop was not rendered\. .*\n$/,
     );
   });
 
@@ -367,7 +365,7 @@ describe('try with Flux', () => {
       });
       const args = ['try', 'new.yaml', '--upgrade-from=old.yaml', '--phases=upgrade'];
       expect((await runCli(args)).stdout).toContain(
-        '1 workload ready. Kustomization default/apps was not rendered, so the result includes objects of the old version.',
+        'Failed in upgrade: 1 warning. Kustomization default/apps was not rendered, so the result includes objects of the old version.',
       );
     },
     timeoutMs,

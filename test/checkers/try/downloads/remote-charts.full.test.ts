@@ -170,7 +170,7 @@ describe("a chart's dependency", () => {
   });
 
   it('is resolved once for all cases, also below a local dependency', async () => {
-    const local = { dependencies: [{ name: 'base', repository: 'file://../base' }] };
+    const local = { dependencies: [{ name: 'base', version: '*', repository: 'file://../base' }] };
     enterRepository({ ...umbrella('1.x', 'base'), ...chart('shop', local) });
     const { stdout } = await runCli(['try', 'base', 'shop', allow(), '--parallel=1', ...install]);
     expect(stdout.match(/Passed: 1 workload ready/g)).toHaveLength(2);

@@ -683,7 +683,7 @@ describe('a HelmRelease', () => {
       ...chart('web', app('web', { imagePullPolicyy: 'Always' })),
     });
     expect([report.code, ...report.errors, ...report.lines]).toEqual([
-      0,
+      1,
       expect.stringMatching(/^server-warning .*imagePullPolicyy/),
     ]);
   });
