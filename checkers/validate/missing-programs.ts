@@ -5,7 +5,7 @@ import type { Renderer } from '../repository/model/not-rendered.js';
 
 export interface MissingRenderer {
   readonly program: Renderer;
-  /** What the program would have rendered, such as `charts/web` or `HelmRelease shop/web`. */
+  /** The delivery that needs the program, such as `charts/web` or `HelmRelease shop/web`. */
   readonly subject: string;
 }
 

@@ -1,4 +1,4 @@
-// What the components of a server know about its memory. Only memory-monitor.ts changes the level.
+// The state of a server's memory, for its components. Only memory-monitor.ts changes the level.
 import { metric, type MetricFamily } from '../metrics/metrics.js';
 import { WatchBudget } from './watch-budget.js';
 

@@ -1,7 +1,7 @@
 // Limits what aliases expand to. The rule for nodes is that of go-yaml (allowedAliasRatio in
 // decode.go), so that kubectl, kube-apiserver and frontdesk read the same documents.
 
-/** What the aliases of a document add to it. */
+/** The amount by which aliases expand a document. */
 export interface AliasExpansion {
   readonly values: number;
   readonly characters: number;

@@ -72,7 +72,7 @@ export type Problem<Facts = object> = Facts & {
   readonly causes?: readonly string[];
   /** Whether the old version has it too, so that --only-new-findings accepts it. */
   readonly isInOldVersion?: boolean;
-  /** Whether it only reports a check that did not run, and that the caller did not request. */
+  /** True if this only reports a check that did not run, and that the caller did not request. */
   readonly isUnrequested?: boolean;
 };
 

@@ -12,7 +12,7 @@ import { UsageError } from '../../../runtime/options/flag-parser.js';
 const maxKubeconfigBytes = 16 * 2 ** 20;
 const maxListedEntries = 3;
 
-/** What the user has set in a kubeconfig that a server wrote. */
+/** The user's own settings in a kubeconfig that a server wrote. */
 export interface UserEdits {
   /** The default namespace of the server's context. */
   readonly namespace?: string | undefined;

@@ -25,7 +25,7 @@ export function clusterFlags(name, peerUrls) {
 }
 
 export class ThreeMembers {
-  /** What all members have written to stderr. */
+  /** The stderr of all members. */
   log = '';
   readonly #directory;
   readonly #peerUrls;
