@@ -41,9 +41,17 @@ const minLongWordLength = 6;
 
 const sortLetters = (word: string): string => word.split('').sort().join('');
 
+/** For two words that are one edit apart, such as `crt` and `cert`. */
+const lacksInnerLetter = (word: string, other: string): boolean =>
+  word.length !== other.length &&
+  word[0] === other[0] &&
+  word.at(-1) === other.at(-1) &&
+  !/\d/.test(word + other);
+
 /**
  * Whether two names are too close to be those of two objects. They differ only in separators, in two
- * swapped letters, or in one letter of a long word other than its first.
+ * swapped letters, in a letter that is missing inside a word, or in one letter of a long word other
+ * than its first.
  */
 export function isCertainTypo(typed: string, intended: string): boolean {
   if (correctTypo(typed, [intended]) === undefined) return false;
@@ -54,7 +62,8 @@ export function isCertainTypo(typed: string, intended: string): boolean {
     const other = intendedWords[index] ?? '';
     if (word === other) return false;
     const isLong = Math.max(word.length, other.length) >= minLongWordLength;
-    return sortLetters(word) === sortLetters(other) || (isLong && word[0] === other[0]);
+    if (sortLetters(word) === sortLetters(other) || lacksInnerLetter(word, other)) return true;
+    return isLong && word[0] === other[0];
   });
 }
 
