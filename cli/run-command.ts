@@ -13,7 +13,8 @@ export async function runCommand(
     return await run(args);
   } catch (error) {
     const { describeFailure } = await import('../client/describe-failure.js');
-    const { adviseKubectl, KubectlOnlyError } = await import('./client/kubectl-advice.js');
+    const { adviseKubectl } = await import('./client/kubectl-advice.js');
+    const { KubectlOnlyError } = await import('./client/kubectl-only-error.js');
     const { defuseCommands } = await import('./output/github.js');
     const { line, code } = describeFailure(error);
     const advice =

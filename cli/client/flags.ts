@@ -15,7 +15,7 @@ import {
   oneOf,
 } from '../../cluster/flags/parser/value-parsers.js';
 import { flagNameOf, includesFlag, kubectlFlags, kubectlOnlyFlags } from '../kubectl-names.js';
-import { KubectlOnlyError } from './kubectl-advice.js';
+import { KubectlOnlyError } from './kubectl-only-error.js';
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
 /** Parses one of `modes`. As in kubectl, `true` and `false` each stand for one of them. */

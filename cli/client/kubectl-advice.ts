@@ -1,12 +1,8 @@
-// The error for a command, flag or format that kubectl has and frontdesk does not.
+// The advice for a command, flag or format that kubectl has and frontdesk does not.
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
 import { printable } from '../../runtime/text/sanitize.js';
-
-/** The message names only the problem. The program that prints it adds what to do. */
-export class KubectlOnlyError extends UsageError {}
 
 /**
  * Returns the advice for a KubectlOnlyError. Unless $KUBECONFIG or --context names the cluster,

@@ -2,7 +2,7 @@
 import { UsageError } from '../../runtime/options/flag-parser.js';
 import { didYouMean } from '../../runtime/text/suggest.js';
 import { splitFirstWord } from '../command-name.js';
-import { KubectlOnlyError } from './kubectl-advice.js';
+import { KubectlOnlyError } from './kubectl-only-error.js';
 
 const kubectlOnlySubcommands: Readonly<Record<string, readonly string[]>> = {
   config: [

@@ -8,7 +8,7 @@ import { UsageError } from '../../runtime/options/flag-parser.js';
 import { flagNameOf } from '../kubectl-names.js';
 import { selectorQuery, splitShorthands, type ClientArguments } from './flags.js';
 import { createMapper, reportError, type ClientHost } from './host.js';
-import { KubectlOnlyError } from './kubectl-advice.js';
+import { KubectlOnlyError } from './kubectl-only-error.js';
 import {
   checkNamedObject,
   parseTypeArguments,

@@ -4,7 +4,7 @@ import { describeFailure } from '../../client/describe-failure.js';
 import type { ManifestSet } from '../../client/manifests/manifests.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
-import { KubectlOnlyError } from '../client/kubectl-advice.js';
+import { KubectlOnlyError } from '../client/kubectl-only-error.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
 import { explainIncompleteInput } from '../client/incomplete-input.js';
 import type { PruneCandidate, Pruner } from '../client/pruner.js';

@@ -6,7 +6,7 @@ import { UsageError } from '../../runtime/options/flag-parser.js';
 import { readConfigMapData, readSecretData } from '../client/data-sources.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
-import { KubectlOnlyError } from '../client/kubectl-advice.js';
+import { KubectlOnlyError } from '../client/kubectl-only-error.js';
 import { chooseSubcommand } from '../client/subcommand.js';
 import {
   commonFlags,

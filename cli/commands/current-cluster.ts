@@ -11,7 +11,7 @@ import { UsageError } from '../../runtime/options/flag-parser.js';
 import { printable } from '../../runtime/text/sanitize.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import { createClient, type ClientHost } from '../client/host.js';
-import { KubectlOnlyError } from '../client/kubectl-advice.js';
+import { KubectlOnlyError } from '../client/kubectl-only-error.js';
 import { readList } from '../client/objects.js';
 import { chooseSubcommand } from '../client/subcommand.js';
 import { namespacedFlags } from '../client/write-flags.js';

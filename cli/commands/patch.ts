@@ -6,7 +6,7 @@ import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
-import { KubectlOnlyError } from '../client/kubectl-advice.js';
+import { KubectlOnlyError } from '../client/kubectl-only-error.js';
 import { createPlanner } from '../client/targets.js';
 import { writeFlags } from '../client/write-flags.js';
 import { readObject, Writer } from '../client/writer.js';

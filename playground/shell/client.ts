@@ -5,7 +5,7 @@ import { shells } from '../../runtime/shell/shells.js';
 import { defaultRelease } from '../../apiserver/releases/release.js';
 import { clientCommands } from '../../cli/client-commands.js';
 import { reportError, reportWarning, type ClientHost } from '../../cli/client/host.js';
-import { KubectlOnlyError } from '../../cli/client/kubectl-advice.js';
+import { KubectlOnlyError } from '../../cli/client/kubectl-only-error.js';
 import { commandHelp } from '../../cli/command-help.js';
 import { splitCommand } from '../../cli/command-name.js';
 import { completeArgument, completeSyntax } from '../../cli/commands/complete-argument.js';
