@@ -1,4 +1,5 @@
 // Decides whether a server may replace a file with its admin kubeconfig, and what it keeps.
+import { existsSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -42,12 +43,14 @@ export async function checkReplaceable(
   // A power loss can leave the server's own file filled with zeros.
   if (bytes.every((byte) => byte <= 0x20)) return {};
   const parsed = parseIfKubeconfig(bytes, path);
+  const isInDataDir = dataDir !== undefined && resolve(path) === resolve(dataDir, 'kubeconfig');
+  // It can also leave a part of the file that a server has written beside its keys.
+  if (parsed === undefined && isInDataDir && existsSync(resolve(dataDir, 'pki'))) return {};
   if (parsed === undefined) throw refuse("is not frontdesk's kubeconfig");
   const { config, document } = parsed;
   const namespace = config.contexts.get(clusterName)?.namespace;
   const foreign = listForeignEntries(config).slice(0, maxListedEntries);
   if (foreign.length === 0) return { namespace };
-  const isInDataDir = dataDir !== undefined && resolve(path) === resolve(dataDir, 'kubeconfig');
   // Elsewhere, a file with several clusters is the user's, and its entries may be another server's.
   const isOwn = isInDataDir || (config.clusters.size === 1 && config.users.has(adminUserName));
   if (isOwn && config.clusters.has(clusterName)) return { namespace, document };
