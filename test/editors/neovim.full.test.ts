@@ -11,7 +11,7 @@ import { describeWithEditor } from './describe-with-editor.js';
 
 describeWithEditor('nvim', () => {
   it('shows an error after emoji in a CRLF file, and applies its fix', async () => {
-    const guide = readFileSync(join(root, 'docs/guides/validate-in-an-editor.md'), 'utf8');
+    const guide = readFileSync(join(root, 'docs/guides/validate-manifests.md'), 'utf8');
     const text = `${deployment}          args: ["😀é", 80] # Why.\n`.replaceAll('\n', '\r\n');
     useFiles({ 'init.lua': /```lua\n(.*?)```/s.exec(guide)[1], 'web.yaml': text });
     const home = resolve('.git');

@@ -15,7 +15,7 @@ export const warningTypes = {
 /** These notes say that the sweep tested less than the user may expect. */
 export const limitNoteTypes = {
   'clean-runs-stuck':
-    'Even without a fault, the operator [looks stuck](#signs-of-a-stuck-step), for example because it cannot connect to its Pods.',
+    'Even without a fault, the operator [looks stuck](../guides/find-controller-bugs.md#check-the-first-run), for example because it cannot connect to its Pods.',
   'watched-never-written': 'The operator watches Jobs, but no run created one.',
   'similar-writes': 'Of 20 similar writes, only three got the faults. See `every-write`.',
   'unknown-kind': 'The manifests have a ServiceMonitor but not its CRD, so it was not validated.',

@@ -3,7 +3,7 @@
 // example, a typo in a patch that no kustomization lists has the fact `unused-patch`. The filter of
 // that name turns the error into a warning, and the later filter `ignore` may still accept it.
 //
-// docs/reference/validate.md has the same table, with an example for each row.
+// README.md has the same table, with an example for each row.
 import { isError } from '../../../client/diagnostics/problem.js';
 import type { Finding } from './finding.js';
 import type { RunFacts } from './run-facts.js';

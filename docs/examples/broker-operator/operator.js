@@ -1,5 +1,5 @@
 // Runs a message broker for each Broker, and creates its topics through the broker's admin API.
-// docs/guides/run-programs-in-pods.md tests it.
+// docs/guides/find-controller-bugs.md tests it.
 import { connect, runController } from 'frontdesk/client';
 
 const client = await connect({ fieldManager: 'broker-operator' });

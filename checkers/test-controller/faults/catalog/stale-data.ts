@@ -75,7 +75,7 @@ export const staleList = defineFault<StaleView>({
   name: 'stale-list',
   set: 'default',
   summary:
-    'As with `restart`, but lists with `resourceVersion=0` then return [old data](#stale-views).',
+    'As with `restart`, but lists with `resourceVersion=0` then return the data from before the step.',
   // At that step, the old lists hold the deleted objects.
   isPlannedAtRecreation: true,
   plan: ({ expectation, steps, step, index }) => [
@@ -97,7 +97,7 @@ export const staleView = defineFault<StaleView>({
   name: 'stale-view',
   set: 'all',
   summary:
-    'After a restart, the operator sees an [old Database](#stale-views), and current objects of all other kinds.',
+    'After a restart, the operator sees the Database as it was before the resize, and current objects of all other kinds.',
   needsRecreation: true,
   isPlannedAtRecreation: true,
   plan: planStaleViews,

@@ -14,7 +14,7 @@ import { performAndEndWatches, stallOpenWatches } from '../shared/suspension.js'
 export const watchLag = defineFault({
   name: 'watch-lag',
   set: 'default',
-  summary: 'All watch events arrive 500 ms late, or [later on a slow machine](#timing).',
+  summary: 'All watch events arrive 500 ms late, or later on a slow machine.',
   plan: (context) => planIfWatching(context, `watch events arrive ${watchLagMs} ms late`),
   apply: lagWatches,
 });

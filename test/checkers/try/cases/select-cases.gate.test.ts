@@ -186,7 +186,7 @@ changedSince: main
   });
 
   it('is valid in each example of the guide', async () => {
-    const blocks = blocksOf('docs/guides/check-a-repository.md').map(({ code }) => code);
+    const blocks = blocksOf('docs/guides/check-a-chart.md').map(({ code }) => code);
     const counts = [];
     enterRepository({
       ...files,

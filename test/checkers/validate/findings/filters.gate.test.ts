@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { filters } from '../../../../checkers/validate/findings/filters.js';
 
-it('the reference has each filter with its outcome, in the same order', () => {
+it('the README has each filter with its outcome, in the same order', () => {
   const page = readFileSync(
-    new URL('../../../../../docs/reference/validate.md', import.meta.url),
+    new URL('../../../../../checkers/validate/findings/README.md', import.meta.url),
     'utf8',
   );
   const rows = [...page.matchAll(/^\| `([\w-]+)` +\|[^|\n]+\|[^|\n]+\| ([\w ]+?) +\|$/gm)];
