@@ -1,4 +1,4 @@
-# A CRD with two versions, for docs/guides/migrate-a-crd.md.
+# A CRD with two versions, for docs/guides/test-api-extensions.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: { name: widgets.example.com }
