@@ -3,7 +3,7 @@
 import { StoredEntry, type EntryReader } from './cache/entry.js';
 import { Change } from './cache/event-history.js';
 import { decodeKey, encodeKey } from './keys.js';
-import { prefixEnd, type KeyValueStore, type WatchEvent } from '../../store/index.js';
+import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../../store/index.js';
 
 export interface ReplaySource {
   readonly store: KeyValueStore;
@@ -26,17 +26,15 @@ export async function replayFromStore(
   visit: ReplayVisitor,
 ): Promise<void> {
   const key = encodeKey(source.prefix);
-  const query = {
-    key,
-    end: prefixEnd(key),
-    startRevision: after + 1,
-    prevKv: true,
-    progress: true,
-  };
+  // Some versions of etcd drop a delete at the revision of a compaction, without an error
+  // (etcd-io/etcd#18089). A watch that starts one revision earlier is told of that compaction.
+  const startRevision = source.store.isRemote ? Math.max(1, after) : after + 1;
+  const query = { key, end: prefixEnd(key), startRevision, prevKv: true, progress: true };
   const own = new AbortController();
   const all = AbortSignal.any([signal, own.signal]);
   try {
     for await (const batch of source.store.watch(query, all)) {
+      if (batch.revision <= after) continue;
       const changes = batch.events.map((event) => sharedChange(source, event));
       if ((await visit(changes, batch.revision)) === 'stop') return;
     }
@@ -54,6 +52,11 @@ function sharedChange(source: ReplaySource, event: WatchEvent): Change {
 }
 
 function toChange({ prefix, reader }: ReplaySource, { type, kv, prevKv }: WatchEvent): Change {
+  // A compaction at the event's revision keeps the event, but not the state before it. That state
+  // decides what a selector sees, and is the object of a DELETED event.
+  const existedBefore = type === 'delete' || kv.version > 1;
+  if (existedBefore && prevKv === undefined)
+    throw new StoreError('compacted', { compactRevision: kv.modRevision });
   const key = decodeKey(kv.key);
   const before =
     prevKv === undefined

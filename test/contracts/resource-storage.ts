@@ -1,6 +1,7 @@
 // The ResourceStorage contract suite, which runs on every KeyValueStore implementation. Each case
 // has a key prefix of its own, so `open` may return stores that share their data.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
@@ -21,7 +22,7 @@ const fresh = { type: 'fresh' };
 const commit = { isDryRun: false };
 const dryRun = { isDryRun: true };
 let caseCount = 0;
-let store, root, provider, configMaps, stop;
+let store, root, provider, watchCaches, configMaps, stop;
 
 const storageOf = (plural) => provider.for(resources.find('', 'v1', plural));
 const objectOf = (kind, name, fields = {}, namespace = 'default') => ({
@@ -54,6 +55,7 @@ export function resourceStorageContract(name: string, open: OpenStore, isExterna
       const { storage, caches } = createStorage(context, resources, layout);
       await caches.start(stop.signal);
       provider = storage;
+      watchCaches = caches;
       configMaps = storageOf('configmaps');
     });
     afterEach(async () => {
@@ -61,6 +63,7 @@ export function resourceStorageContract(name: string, open: OpenStore, isExterna
       await store.close();
     });
     describe('reads', readCases);
+    describe('a watch around a compaction', compactionCases);
     describe('create', createCases);
     describe('guaranteedUpdate and delete', updateCases);
     describe('hooks', hookCases);
@@ -101,6 +104,92 @@ function readCases(): void {
     await until(() => log.lines.length === 3);
     stopWatch();
     expect(log.lines).toEqual(['MODIFIED a', 'ADDED b', 'DELETED a']);
+  });
+}
+
+function compactionCases(): void {
+  const isRed = (entry) => entry.labels.color === 'red';
+  const step = fc.record({
+    name: fc.constantFrom('a', 'b'),
+    color: fc.constantFrom('red', 'blue', undefined),
+  });
+  const histories = [
+    [{ name: 'a', color: 'red' }, { name: 'a' }],
+    [
+      { name: 'a', color: 'red' },
+      { name: 'a', color: 'blue' },
+    ],
+    ...fc.sample(fc.array(step, { minLength: 4, maxLength: 8 }), {
+      numRuns: 6,
+      seed: Number(process.env.PROPERTY_SEED ?? 1),
+    }),
+  ];
+
+  /** Writes each step, where no color means a delete. Returns the changes with their revisions. */
+  async function write(steps) {
+    const colors = new Map();
+    const changes = [];
+    for (const { name, color } of steps) {
+      if (color === undefined && colors.get(name) === undefined) continue;
+      const object = objectOf('ConfigMap', name);
+      object.metadata.labels = { color };
+      const { key } = at(name);
+      const op = color
+        ? putOp(key, JSON.stringify(object))
+        : { type: 'delete', key: Buffer.from(key) };
+      const { revision } = await store.txn({ compare: [], success: [op], failure: [] });
+      changes.push({ name, revision, before: colors.get(name), after: color });
+      colors.set(name, color);
+    }
+    return changes;
+  }
+
+  const linesOf = (changes, isSelected) =>
+    changes.flatMap(({ name, before, after }) => {
+      if (isSelected(after)) return `${isSelected(before) ? 'MODIFIED' : 'ADDED'} ${name}`;
+      return isSelected(before) ? `DELETED ${name}` : [];
+    });
+
+  async function watchToEnd(revision, selects) {
+    const log = new WatchLog();
+    const options = { namespace: 'default', bookmarks: false, selects };
+    const stopWatch = (await configMaps.watch({ type: 'after', revision }, options)).start(log);
+    await until(() => log.isEnded || log.lines.includes('ADDED last'));
+    stopWatch();
+    return log;
+  }
+
+  it.each(histories.map((steps) => [steps]))('gives every change or 410 for %j', async (steps) => {
+    const changes = await write([...steps, { name: 'last', color: 'red' }]);
+    const lastRevision = changes.at(-1).revision;
+    await configMaps.get('default', 'last', fresh);
+    for (const { revision: compacted } of changes) {
+      await store.compact(compacted);
+      // This also drops the replays that watchers share, so each watch reads the store's history.
+      watchCaches.suspendWatches('the test has compacted the store');
+      watchCaches.resumeWatches();
+      const starts = [compacted - 2, compacted - 1, compacted].filter(
+        (it) => it > 0 && it < lastRevision,
+      );
+      for (const from of starts) {
+        const missed = changes.filter(({ revision }) => revision > from);
+        const [all, red] = await Promise.all([watchToEnd(from), watchToEnd(from, isRed)]);
+        for (const [log, isSelected] of [
+          [all, Boolean],
+          [red, (color) => color === 'red'],
+        ]) {
+          const isExpired = from < compacted && log.events[0].object.code === 410;
+          const expected = isExpired
+            ? [expect.stringContaining('too old')]
+            : linesOf(missed, isSelected);
+          expect({ from, compacted, lines: log.lines }).toEqual({
+            from,
+            compacted,
+            lines: expected,
+          });
+        }
+      }
+    }
   });
 }
 
