@@ -1,7 +1,13 @@
 // The connection to one etcd server. It is opened on demand and reopens automatically. A call to an
 // unreachable endpoint fails at once, so that the caller can try another.
 import { checkServerIdentity, createSecureContext } from 'node:tls';
-import { Client, connectivityState, credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import {
+  Client,
+  connectivityState,
+  credentials,
+  type ChannelCredentials,
+  type ChannelOptions,
+} from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/time/clock.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 
@@ -16,6 +22,12 @@ export interface EtcdClientTls {
 
 export type CallEffect = 'reads' | 'writes';
 
+/** The pages of a range have a connection of their own, because gRPC limits messages by channel. */
+export type Connection = 'main' | 'pages';
+
+/** The connection for pages refuses a larger response. */
+export const maxPageBytes = 8 * 2 ** 20;
+
 const keepaliveMs = 30_000;
 const keepaliveTimeoutMs = 10_000;
 const reconnectMs = { min: 100, max: 1_000 };
@@ -27,8 +39,9 @@ export class Endpoint {
   /** The unary calls in flight. `reset` and `close` cancel them. */
   readonly calls = new Map<{ cancel(): void }, CallEffect>();
   readonly #clock: Clock;
-  readonly #createClient: () => Client;
+  readonly #createClient: (overrides?: ChannelOptions) => Client;
   #client: Client;
+  #pageClient: Client | undefined;
   #isClosed = false;
 
   /** Throws a TypeError if the URL is invalid. */
@@ -45,7 +58,7 @@ export class Endpoint {
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
       'grpc.initial_reconnect_backoff_ms': reconnectMs.min,
       'grpc.max_reconnect_backoff_ms': reconnectMs.max,
-      // A range over the whole registry arrives as one message.
+      // Only etcd's flags limit the size of a value.
       'grpc.max_receive_message_length': -1,
       'grpc.max_send_message_length': -1,
       // retrying-client.ts decides whether to retry a call.
@@ -56,12 +69,19 @@ export class Endpoint {
       'grpc.enable_channelz': 0,
       'grpc-node.flow_control_window': 4 * 2 ** 20,
     };
-    this.#createClient = () => new Client(target, security, options);
+    this.#createClient = (overrides) => new Client(target, security, { ...options, ...overrides });
     this.#client = this.#createClient();
   }
 
   get client(): Client {
     return this.#client;
+  }
+
+  clientFor(connection: Connection): Client {
+    // After `close`, the main client makes the call fail.
+    if (connection === 'main' || this.#isClosed) return this.#client;
+    this.#pageClient ??= this.#createClient({ 'grpc.max_receive_message_length': maxPageBytes });
+    return this.#pageClient;
   }
 
   /** Resolves to true once connecting has succeeded or failed, and to false after a timeout or a reset. */
@@ -101,6 +121,8 @@ export class Endpoint {
   #disconnect(): void {
     for (const call of this.calls.keys()) call.cancel();
     this.#client.close();
+    this.#pageClient?.close();
+    this.#pageClient = undefined;
   }
 }
 

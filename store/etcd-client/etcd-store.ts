@@ -23,8 +23,9 @@ import { rangeResult, revisionOf, txnResult } from './responses.js';
 import type { UnaryResult } from './unary-call.js';
 import type { RetryingClient } from './retrying-client.js';
 import { CompactRevisionFinder } from './compact-revision.js';
-import type { Endpoint } from './endpoint.js';
+import type { Connection, Endpoint } from './endpoint.js';
 import { monitorEndpoints } from './failover.js';
+import { RangePager } from './range-pager.js';
 import { rangeRequest, txnRequest } from './requests.js';
 import { Watches } from './watches.js';
 
@@ -49,6 +50,7 @@ export class EtcdStore implements KeyValueStore {
   readonly isRemote = true;
   readonly #client: RetryingClient;
   readonly #watches: Watches;
+  readonly #pager: RangePager;
   /** A key that the user may read. It need not exist. */
   readonly #probeKey: Uint8Array;
   readonly #compactRevision = new CompactRevisionFinder();
@@ -56,6 +58,7 @@ export class EtcdStore implements KeyValueStore {
   constructor(client: RetryingClient, clock: Clock, prefix?: string) {
     this.#client = client;
     this.#watches = new Watches(client, clock, prefix);
+    this.#pager = new RangePager((query, connection) => this.#readRange(query, connection), clock);
     this.#probeKey = prefix === undefined ? firstKey : Buffer.from(prefix);
   }
 
@@ -71,9 +74,13 @@ export class EtcdStore implements KeyValueStore {
     });
   }
 
-  async range(query: RangeQuery): Promise<RangeResult> {
+  range(query: RangeQuery): Promise<RangeResult> {
+    return this.#pager.range(query);
+  }
+
+  async #readRange(query: RangeQuery, connection: Connection): Promise<RangeResult> {
     const { seen } = this.#watches;
-    const reply = await this.#client.call(methods.range, rangeRequest(query), 'reads');
+    const reply = await this.#client.call(methods.range, rangeRequest(query), 'reads', connection);
     if (query.linearizable !== false) this.#watches.checkLinearizable(revisionOf(reply), seen);
     return rangeResult(reply, this.#recordRevision(reply));
   }

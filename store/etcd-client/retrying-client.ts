@@ -6,8 +6,8 @@ import { Metadata } from '@grpc/grpc-js';
 import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import type { MethodType, PartialMessage } from '../etcd-server/codec.js';
-import { callUnary, type UnaryResult } from './unary-call.js';
-import type { CallEffect, Endpoint } from './endpoint.js';
+import { callUnary, type UnaryCallOptions, type UnaryResult } from './unary-call.js';
+import type { CallEffect, Connection, Endpoint } from './endpoint.js';
 import type { Endpoints } from './endpoints.js';
 import type { Failure } from './error-mapping.js';
 import type { AuthTokenCache } from './token.js';
@@ -54,6 +54,7 @@ export class RetryingClient {
     method: MethodType<Request, Response>,
     request: PartialMessage<Request>,
     effect: CallEffect,
+    connection?: Connection,
   ): Promise<Response> {
     const bytes = method.request.encode(request);
     const start = this.#clock.monotonic();
@@ -65,7 +66,10 @@ export class RetryingClient {
       const remainingMs = this.#limits.requestTimeoutMs - (this.#clock.monotonic() - start);
       // The first read attempt gets half of the time, so that another endpoint can still be tried.
       const deadlineMs = effect === 'reads' && attempt === 1 ? remainingMs / 2 : remainingMs;
-      const result = await this.#attempt(endpoint, method, bytes, deadlineMs, effect);
+      const result = await this.#attempt(endpoint, method, bytes, deadlineMs, {
+        effect,
+        connection,
+      });
       if ('response' in result) return result.response;
       const { failure } = result;
       if (this.closed.aborted) throw new StoreError('stopped', { cause: failure.error });
@@ -94,7 +98,9 @@ export class RetryingClient {
     request: PartialMessage<Request>,
     deadlineMs: number,
   ): Promise<UnaryResult<Response>> {
-    return this.#attempt(endpoint, method, method.request.encode(request), deadlineMs, 'reads');
+    return this.#attempt(endpoint, method, method.request.encode(request), deadlineMs, {
+      effect: 'reads',
+    });
   }
 
   /** Returns the request metadata, including the auth token if a user is configured. */
@@ -120,7 +126,7 @@ export class RetryingClient {
     method: MethodType<Request, Response>,
     bytes: Buffer,
     deadlineMs: number,
-    effect: CallEffect,
+    options: Pick<UnaryCallOptions, 'effect' | 'connection'>,
   ): Promise<UnaryResult<Response>> {
     if (this.closed.aborted || !(await endpoint.settled())) {
       const cause = new Error(`no connection to ${endpoint.url} in time`);
@@ -135,7 +141,7 @@ export class RetryingClient {
       return { failure: { error: error as StoreError, mayHaveRun: false, isTransient: false } };
     }
     const deadline = this.#clock.now() + Math.max(1, deadlineMs);
-    return callUnary(endpoint, method, bytes, { metadata, deadline, effect });
+    return callUnary(endpoint, method, bytes, { metadata, deadline, ...options });
   }
 
   async #resetRejectedToken({ error }: Failure, attempt: number): Promise<boolean> {

@@ -3,7 +3,7 @@
 import { status, type ClientDuplexStream, type Metadata } from '@grpc/grpc-js';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import type { MethodType } from '../etcd-server/codec.js';
-import type { CallEffect, Endpoint } from './endpoint.js';
+import type { CallEffect, Connection, Endpoint } from './endpoint.js';
 import { classifyFailure, type CallStatus, type Failure } from './error-mapping.js';
 
 export type UnaryResult<Response> = { readonly response: Response } | { readonly failure: Failure };
@@ -13,6 +13,7 @@ export interface UnaryCallOptions {
   /** Milliseconds since the epoch. */
   readonly deadline: number;
   readonly effect: CallEffect;
+  readonly connection?: Connection | undefined;
 }
 
 export function callUnary<Request, Response>(
@@ -46,13 +47,14 @@ type Settle<Response> = (error: CallStatus | null, response?: Response) => void;
  * of interceptors for every call.
  */
 function startUnary<Request, Response>(
-  { client }: Endpoint,
+  endpoint: Endpoint,
   { path, response }: MethodType<Request, Response>,
   bytes: Buffer,
-  { metadata, deadline }: UnaryCallOptions,
+  { metadata, deadline, connection = 'main' }: UnaryCallOptions,
   settle: Settle<Response>,
 ): { cancel(): void } {
-  const call = client.getChannel().createCall(path, deadline, undefined, null, undefined);
+  const channel = endpoint.clientFor(connection).getChannel();
+  const call = channel.createCall(path, deadline, undefined, null, undefined);
   let received: Buffer | undefined;
   call.start(metadata, {
     onReceiveMetadata: () => undefined,
