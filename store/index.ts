@@ -1,4 +1,5 @@
 // The store's entry point for the rest of frontdesk.
+export { alarmMetric } from './alarm-metric.js';
 export * from './errors.js';
 export * from './kv.js';
 export type * from './member-api.js';

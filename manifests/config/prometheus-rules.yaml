@@ -65,8 +65,9 @@ groups:
           summary: '{{ $labels.instance }} rejects writes, because the quota or a heap is exhausted.'
           runbook_url: docs/guides/troubleshoot.md#the-store-is-full
 
+      # An external etcd counts the size of its file against the quota.
       - alert: FrontdeskStoreNearlyFull
-        expr: frontdesk_store_quota_used_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8
+        expr: (frontdesk_store_quota_used_bytes or etcd_mvcc_db_total_size_in_bytes{job=~".*frontdesk.*"}) / (etcd_server_quota_backend_bytes > 0) > 0.8
         for: 30s
         labels: { severity: warning }
         annotations:

@@ -1,6 +1,7 @@
 // A member's Prometheus metrics, under etcd's names. docs/guides/work-with-etcd.md lists the ones that are missing.
 import { metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
 import type { HashCheck } from './leader/hash-check.js';
+import { alarmMetric } from '../alarm-metric.js';
 import type { BaseMemberDeps } from './member-deps.js';
 import { heapMetrics } from '../../runtime/memory/memory.js';
 
@@ -126,12 +127,8 @@ export function peerMetrics(
 
 /** etcd's metrics show neither its alarms, nor the size that `frontdesk serve` checks. */
 function spaceMetrics({ machine, proposer, options }: BaseMemberDeps): readonly MetricFamily[] {
-  const alarms = (['nospace', 'corrupt'] as const).map((alarm) => ({
-    labels: { alarm: alarm.toUpperCase() },
-    value: Number(machine.hasAlarm(alarm)),
-  }));
   return [
-    metric('gauge', 'frontdesk_store_alarm', 'Whether an alarm is active (1) or not (0).', alarms),
+    alarmMetric((alarm) => machine.hasAlarm(alarm)),
     metric(
       'gauge',
       'frontdesk_store_quota_used_bytes',

@@ -11,7 +11,12 @@ import {
   metricsContentType,
   type MetricSource,
 } from '../../../runtime/metrics/prometheus.js';
-import type { KeyValueStore, MemberApi, StoreStatus } from '../../../store/index.js';
+import {
+  alarmMetric,
+  type KeyValueStore,
+  type MemberApi,
+  type StoreStatus,
+} from '../../../store/index.js';
 import type { Handler } from '../request-context.js';
 import type { FlowController } from '../flow-control/controller.js';
 import { flowControlMetrics } from '../flow-control/metrics.js';
@@ -271,6 +276,8 @@ async function storeFamilies(store: KeyValueStore): Promise<MetricFamily[]> {
     gauge('apiserver_storage_size_bytes', 'Size of the store.', status?.sizeBytes, {
       storage_cluster_id: 'etcd-0',
     }),
+    // An embedded member reports its alarms itself.
+    ...(status && store.isRemote ? [alarmMetric((alarm) => status.alarms.includes(alarm))] : []),
   ];
 }
 
