@@ -1,5 +1,5 @@
 /**
- * The areas whose scores docs/internals/verification.md reports. `sources` are files or folders.
+ * The areas whose scores README.md reports. `sources` are files or folders.
  * `tests` are patterns, without `test/` and the suffix, for the tests that are about the area, which
  * the first pass uses. The second pass uses all tests.
  *
