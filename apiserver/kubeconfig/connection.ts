@@ -1,5 +1,5 @@
 // Turns the cluster and user entries of a kubeconfig into what a connection needs.
-import { readFile } from 'node:fs/promises';
+import { readSettingsText, type ReadText } from '../apimachinery/settings-text.js';
 import type { ClientConfig, User } from './kubeconfig.js';
 
 /** Each character of a value stands for one byte, which is how Node.js sends headers. */
@@ -26,6 +26,7 @@ export interface Credentials {
 
 export async function readServerEndpoint(
   cluster: ClientConfig['cluster'],
+  read: ReadText = readSettingsText,
 ): Promise<ServerEndpoint> {
   const { server } = cluster;
   // kubectl also treats a server without a scheme as plain HTTP.
@@ -39,23 +40,26 @@ export async function readServerEndpoint(
     host,
     port: Number(url.port || (url.protocol === 'https:' ? 443 : 80)),
     serverName: cluster['tls-server-name'] ?? host,
-    ca: await readPem(cluster, 'certificate-authority'),
+    ca: await readPem(cluster, 'certificate-authority', read),
     skipsVerification: cluster['insecure-skip-tls-verify'] === true,
   };
 }
 
 /** Reads the credentials that the kubeconfig holds or points to. `exec` is up to the caller. */
-export async function readCredentials(user: User): Promise<Credentials> {
+export async function readCredentials(
+  user: User,
+  read: ReadText = readSettingsText,
+): Promise<Credentials> {
   if (user['auth-provider'] !== undefined) throw unsupportedField('auth-provider');
-  const authorization = await readAuthorization(user);
-  const certificate = await readPem(user, 'client-certificate');
+  const authorization = await readAuthorization(user, read);
+  const certificate = await readPem(user, 'client-certificate', read);
   if (certificate === undefined) return authorization === undefined ? {} : { authorization };
-  const key = await readPem(user, 'client-key');
+  const key = await readPem(user, 'client-key', read);
   if (key === undefined) throw new Error('client-certificate needs client-key or client-key-data');
   return { ...(authorization !== undefined && { authorization }), keyPair: { certificate, key } };
 }
 
-async function readAuthorization(user: User): Promise<string | undefined> {
+async function readAuthorization(user: User, read: ReadText): Promise<string | undefined> {
   const { token, tokenFile, username, password = '' } = user;
   if (username !== undefined && (token ?? tokenFile) !== undefined)
     throw new Error('a user may have a token or a username, but not both');
@@ -63,7 +67,7 @@ async function readAuthorization(user: User): Promise<string | undefined> {
   // As in kubectl, the file takes precedence and `token` is the fallback.
   const fromFile =
     tokenFile &&
-    (await readFile(tokenFile, 'utf8').catch((error: unknown) => {
+    (await read(tokenFile).catch((error: unknown) => {
       if (token === undefined) throw error;
       return '';
     }));
@@ -104,13 +108,12 @@ const utf8Bytes = (text: string): string => Buffer.from(text).toString('latin1')
 async function readPem<Field extends string>(
   entry: Partial<Record<NoInfer<Field | `${Field}-data`>, string>>,
   field: Field,
+  read: ReadText,
 ): Promise<string | undefined> {
   const data: string | undefined = entry[`${field}-data` as const];
   const path: string | undefined = entry[field];
   const pem =
-    data === undefined
-      ? path && (await readFile(path, 'utf8'))
-      : Buffer.from(data, 'base64').toString();
+    data === undefined ? path && (await read(path)) : Buffer.from(data, 'base64').toString();
   if (pem?.includes('-----BEGIN ') === false)
     throw new Error(`${data === undefined ? `${field} ${path}` : `${field}-data`} is not PEM`);
   return pem;

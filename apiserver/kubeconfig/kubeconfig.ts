@@ -1,6 +1,6 @@
 // Loads kubeconfig files, for the CLI and for the server's webhooks.
-import { readFile } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
+import { readSettingsFile } from '../../runtime/files/read-input.js';
 import { setKey } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { readDocuments } from '../apimachinery/manifest-reader.js';
@@ -139,7 +139,7 @@ interface KubeconfigFile {
 }
 
 export const readKubeconfig = async (path: string): Promise<Kubeconfig> =>
-  parseKubeconfig(await readFile(path), path);
+  parseKubeconfig(await readSettingsFile(path), path);
 
 /** Parses one file. As in kubectl, unknown fields and further YAML documents are ignored. */
 export function parseKubeconfig(bytes: Buffer, path: string): Kubeconfig {

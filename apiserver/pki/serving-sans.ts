@@ -18,11 +18,18 @@ export function servingSans(
 ): string[] {
   const bound = isUnspecified(bindAddress) ? addresses().slice(0, maxAddresses) : [bindAddress];
   const services = serviceIpRanges.map(firstAddress).filter((address) => address !== undefined);
-  const names = /^[A-Za-z0-9.-]+$/.test(machineName) ? [machineName.toLowerCase()] : [];
+  const names = machineSans(machineName);
   return [
     ...new Set([...serviceNames, 'localhost', ...names, '127.0.0.1', '::1', ...bound, ...services]),
   ];
 }
+
+/**
+ * Returns the host name as a SAN, unless no client could connect to that name. An underscore is not
+ * valid in DNS, but Go and OpenSSL accept it, and Docker Compose and Windows produce such names.
+ */
+export const machineSans = (machineName: string = hostname()): readonly string[] =>
+  /^[\w.-]+$/.test(machineName) ? [machineName.toLowerCase()] : [];
 
 /**
  * Limits the interface addresses in the certificate. A host that runs containers can have many,

@@ -74,7 +74,8 @@ async function resolveClientConfig(
     const url = `${origin}${cleanPath(pathname)}?${query}`;
     const address = hostAndPort(url);
     await rejectSimulated(address, lookup).catch(withUrl(url));
-    return { url, address, names: [address.host], caBundle, skipsVerification: false };
+    const names = [address.host];
+    return { url, address, isExternal: true, names, caBundle, skipsVerification: false };
   }
   const [namespace, name] = [getString(service, 'namespace'), getString(service, 'name')];
   const port = getOptionalInt(service, 'port') ?? httpsPort;

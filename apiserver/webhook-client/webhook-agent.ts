@@ -3,7 +3,8 @@
 import { Agent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import { createSecureContext, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
+import { connectTlsTo } from '../../runtime/net/proxy.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 import { verifySan } from './verify-san.js';
 
@@ -26,13 +27,11 @@ export const tlsOptionsFor = ({
   clientCertificate,
 }: WebhookTlsConfig): ConnectionOptions => ({
   // The context is shared because parsing certificates costs more than the rest of a connection.
-  secureContext: createSecureContext(
-    clientTlsOptions({
-      ca: caBundle,
-      cert: clientCertificate?.certificate,
-      key: clientCertificate?.key,
-    }),
-  ),
+  ...clientTlsOptions({
+    ca: skipsVerification ? [] : caBundle,
+    cert: clientCertificate?.certificate,
+    key: clientCertificate?.key,
+  }),
   servername: names.map(serverNameOf).find((name) => name !== '') ?? '',
   rejectUnauthorized: !skipsVerification,
   checkServerIdentity: (_host, certificate) => {
@@ -43,6 +42,14 @@ export const tlsOptionsFor = ({
 
 const maxHandshakesPerIteration = 4;
 
+/** Node.js passes these options of a request on to the agent. */
+interface CallOptions {
+  /** Connections are opened round-robin by this key. */
+  readonly fairnessKey?: string;
+  /** Cancels the wait for a proxy. Node.js removes the request's own `signal` from the options. */
+  readonly callSignal?: AbortSignal;
+}
+
 /** Subclassing is how Node.js lets an agent control when connections are opened. */
 export class WebhookAgent extends Agent {
   /** The pending connections of each user. The first user is next. */
@@ -50,15 +57,28 @@ export class WebhookAgent extends Agent {
   /** The handshakes started in this event-loop iteration. */
   #handshakesStarted = 0;
 
-  constructor(tls: ConnectionOptions) {
-    super({ ...tls, keepAlive: true, ALPNProtocols: ['http/1.1'] });
+  readonly #tls: ConnectionOptions;
+  readonly #proxiedUrl: URL | undefined;
+
+  /** `proxiedUrl` is the webhook's URL if a forward proxy applies to it. */
+  constructor(tls: ConnectionOptions, proxiedUrl?: URL) {
+    const options = { ...tls, ALPNProtocols: ['http/1.1'] };
+    super({ ...options, keepAlive: true });
+    this.#tls = options;
+    this.#proxiedUrl = proxiedUrl;
   }
 
   override createConnection(
-    options: RequestOptions & { readonly fairnessKey?: string },
+    options: RequestOptions & CallOptions,
     onCreated: (error: Error | null, socket?: Duplex) => void,
   ): undefined {
     const connect = (): void => {
+      if (this.#proxiedUrl && options.callSignal) {
+        connectTlsTo(this.#proxiedUrl, this.#tls, options.callSignal).then((socket) => {
+          onCreated(null, socket);
+        }, onCreated);
+        return;
+      }
       const socket = super.createConnection(options);
       if (socket) onCreated(null, socket);
     };

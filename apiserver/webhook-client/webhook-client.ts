@@ -17,12 +17,15 @@ import { parseWebhookResponse, type WebhookResponse } from './response.js';
 import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
 import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
 import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { chooseProxy } from '../../runtime/net/proxy.js';
 
 export interface WebhookEndpoint extends WebhookTlsConfig {
   /** The URL for the request line and for error messages. */
   readonly url: string;
   /** The address to connect to. For a Service, it is one of the endpoints. */
   readonly address: { readonly host: string; readonly port: number };
+  /** True if the user has named the URL, so that HTTPS_PROXY applies. It never does to a Service. */
+  readonly isExternal?: boolean;
   readonly headers?: RequestHeaders;
   /** How many more JSON values the response may have than the request. */
   readonly maxExtraValues?: number;
@@ -50,6 +53,7 @@ const retainedPerByte = 6;
 /** The connections and limiters of one webhook. */
 interface Pool {
   readonly address: WebhookEndpoint['address'];
+  readonly isProxied: boolean;
   readonly agent: WebhookAgent;
   readonly http2: Http2Fallback;
   readonly calls: ConcurrencyLimiter;
@@ -133,6 +137,7 @@ export class WebhookClient {
     const { address, names, caBundle, skipsVerification, clientCertificate } = endpoint;
     const id = JSON.stringify([
       address,
+      endpoint.isExternal,
       names,
       caBundle,
       skipsVerification,
@@ -157,9 +162,12 @@ export class WebhookClient {
 
 function createPool(endpoint: WebhookEndpoint): Pool {
   const tls = tlsOptionsFor(endpoint);
+  const url = new URL(endpoint.url);
+  const isProxied = endpoint.isExternal === true && chooseProxy(url) !== undefined;
   return {
     address: endpoint.address,
-    agent: new WebhookAgent(tls),
+    isProxied,
+    agent: new WebhookAgent(tls, isProxied ? url : undefined),
     http2: new Http2Fallback({ ...tls, ...endpoint.address }),
     calls: new ConcurrencyLimiter({
       maxActive: maxCalls,
@@ -257,7 +265,7 @@ async function post(call: CallContext): Promise<WebhookResponse> {
   return (await http2.post(call)) ?? postHttp1(call);
 }
 
-/** Falls back to HTTP/2 if the server does not speak HTTP/1.1. */
+/** Falls back to HTTP/2 if the server does not speak HTTP/1.1, and no proxy is in between. */
 const postHttp1 = (call: CallContext): Promise<WebhookResponse> =>
   new Promise((resolve, reject) => {
     const { pool, authority, path, headers, signal } = call;
@@ -269,9 +277,11 @@ const postHttp1 = (call: CallContext): Promise<WebhookResponse> =>
       maxHeaderSize: maxHeaderBytes,
       signal,
       agent: pool.agent,
-      // The agent opens connections round-robin by this key.
       fairnessKey: call.user,
+      callSignal: signal,
     };
+    // A proxied request gets its socket only once the proxy has connected to the webhook.
+    if (pool.isProxied) call.deadline.start();
     let hasResponse = false;
     const request = httpsRequest(options, (body) => {
       hasResponse = true;
@@ -291,7 +301,7 @@ const postHttp1 = (call: CallContext): Promise<WebhookResponse> =>
       // The webhook closed an idle connection just as it was reused, so it never read the request.
       if (request.reusedSocket && error.code === 'ECONNRESET') resolve(postHttp1(call));
       // Safe because an HTTPS request has a TLS socket.
-      else if (mayRequireHttp2(error, request.socket as TLSSocket | null))
+      else if (!pool.isProxied && mayRequireHttp2(error, request.socket as TLSSocket | null))
         resolve(postHttp2(call, error));
       else reject(error);
     });

@@ -1,7 +1,7 @@
 // `frontdesk kubeconfig` prints the administrator's kubeconfig, or builds one for another user from
 // a token or certificate. The latter never contains the administrator's credentials.
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
 import { UsageError } from '../../cluster/flags/config.js';
 import { parseArguments, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
@@ -47,8 +47,8 @@ const namedKubeconfig = ({ kubeconfig: path, 'data-dir': dataDir }: Values): str
 
 async function readAdminKubeconfig(flags: Values): Promise<string> {
   const path = namedKubeconfig(flags) ?? localKubeconfig;
-  if (flags.kubeconfig !== undefined) return decodeText(await readFile(path));
-  const text = await readFile(path, 'utf8').catch((cause: unknown) => {
+  if (flags.kubeconfig !== undefined) return readSettingsText(path);
+  const text = await readSettingsText(path).catch((cause: unknown) => {
     const advice = 'specify the server data directory with --data-dir';
     throw new Error(`cannot read ${path}; ${advice}`, { cause });
   });
@@ -70,7 +70,7 @@ async function userFromFlags(flags: Values): Promise<User | undefined> {
 
 /** Copies only the certificates, so that a private key in the same file is not passed on. */
 async function readCertificates(file: string): Promise<string> {
-  const found = (await readFile(file, 'latin1')).match(certificatePattern);
+  const found = (await readSettingsText(file)).match(certificatePattern);
   if (found === null)
     throw new Error(`there is no certificate in ${file}: has it been issued already?`);
   return Buffer.from(`${found.join('\n')}\n`).toString('base64');
@@ -88,5 +88,6 @@ async function buildUserKubeconfig(user: User, flags: Values): Promise<string> {
 /** Embeds the CA file, which does not exist on the other user's machine. */
 async function embedCa({ 'certificate-authority': file, ...cluster }: Cluster): Promise<Cluster> {
   if (file === undefined) return cluster;
-  return { ...cluster, 'certificate-authority-data': await readFile(file, 'base64') };
+  const data = Buffer.from(await readSettingsText(file)).toString('base64');
+  return { ...cluster, 'certificate-authority-data': data };
 }

@@ -1,6 +1,6 @@
 // Reads flags as etcd does: from `-name` or `--name`, from ETCD_NAME variables, or from a YAML file
 // that replaces both. Command line and file are normalized to `--name` arguments for one parser.
-import { readFileSync } from 'node:fs';
+import { maxSettingsBytes, readInputFile } from '../../runtime/files/read-input.js';
 import { UsageError, envVariableName, withUsageError } from '../../runtime/options/flag-parser.js';
 import {
   isJsonObject,
@@ -95,7 +95,9 @@ function formatFlagValue(name: string, value: Json, isDuration: boolean): string
 }
 
 function readYaml(path: string): JsonObject {
-  const text = withUsageError('--config-file', () => decodeText(readFileSync(path)));
+  const text = withUsageError('--config-file', () =>
+    decodeText(readInputFile(path, maxSettingsBytes)),
+  );
   return withUsageError(`--config-file ${path}`, () => {
     const document = parseYamlDocument(text) ?? {};
     if (!isJsonObject(document)) throw new Error('expected a mapping');

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { validateHeaderValue } from 'node:http';
 import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { checkServerIdentity, createSecureContext, type ConnectionOptions } from 'node:tls';
+import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
 import {
   impersonationHeaders,
   readServerEndpoint,
@@ -21,7 +21,6 @@ import { ConnectionPool } from './connection-pool.js';
 import { headerValues, type ConnectionResponse } from './connection.js';
 import { fileMaxAgeMs, obtainCredentials } from './credentials.js';
 import { readClientConfig, type ClientConfig } from './kubeconfig-loader.js';
-import { readSystemRoots } from './system-roots.js';
 import type { ClientTransport, HttpRequest, HttpResponse } from './transport.js';
 
 const maxRedirects = 10;
@@ -225,24 +224,22 @@ async function openSession(
   const pool =
     previous !== undefined && previous.certificate === certificate
       ? previous.pool
-      : new ConnectionPool({ server, tls: await tlsOptionsFor(server, credentials), proxy, timer });
+      : new ConnectionPool({ server, tls: tlsOptionsFor(server, credentials), proxy, timer });
   const headers = { ...(authorization && { Authorization: authorization }), ...impersonation };
   return { certificate, pool, headers, expiresAtMs, isRejected: false };
 }
 
-/** Resolves to undefined for an http:// server. Rejects if the key does not match the certificate. */
-async function tlsOptionsFor(
+/** Returns undefined for an http:// server. Throws if the key does not match the certificate. */
+function tlsOptionsFor(
   { url, serverName, ca, skipsVerification }: ServerEndpoint,
   { keyPair }: Credentials,
-): Promise<ConnectionOptions | undefined> {
+): ConnectionOptions | undefined {
   if (url.protocol !== 'https:') return undefined;
-  const trusted = ca ?? (skipsVerification ? undefined : await readSystemRoots());
+  const trusted = skipsVerification ? [] : ca;
   return {
     // Node.js 20 parses its own root certificates here even if `ca` is given. That is about a fifth
     // of the CPU time of `frontdesk get`, and only verifying without OpenSSL would avoid it.
-    secureContext: createSecureContext(
-      clientTlsOptions({ ca: trusted, cert: keyPair?.certificate, key: keyPair?.key }),
-    ),
+    ...clientTlsOptions({ ca: trusted, cert: keyPair?.certificate, key: keyPair?.key }),
     ALPNProtocols: ['h2', 'http/1.1'],
     rejectUnauthorized: !skipsVerification,
     servername: serverNameOf(serverName),

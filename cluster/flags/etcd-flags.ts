@@ -13,7 +13,7 @@ export const etcdFlags = {
     parse: etcdServers,
   },
   'etcd-cafile': fileFlag(
-    'CA bundle that verifies the certificates of --etcd-servers. Default: the root CAs of Node.js.',
+    "CA bundle that verifies the certificates of --etcd-servers. Default: the system's root CAs.",
   ),
   'etcd-certfile': fileFlag('Client certificate to present to --etcd-servers.'),
   'etcd-keyfile': fileFlag('Private key for --etcd-certfile.'),

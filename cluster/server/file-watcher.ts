@@ -1,63 +1,118 @@
-// Reloads files while the server runs. It polls, because file system notifications miss the symlink
-// swap that updates a mounted volume.
-import { readFile } from 'node:fs/promises';
+// Reloads certificates, keys and configuration files while the server runs. It polls, because file
+// system notifications miss the symlink swap that updates a mounted volume.
+import { stat } from 'node:fs/promises';
 import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
+import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.js';
+import type { CertificateSource } from './certs/expiration-metric.js';
 import type { Log } from './logger.js';
 
 const pollIntervalMs = 5_000;
 
-export interface FileWatchOptions<T> {
-  readonly paths: readonly string[];
-  /** The flag that names the files. */
-  readonly flag: string;
+export interface ReloadDeps {
   readonly log: Log;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Parses the new contents. If it throws, the previous value stays in use. */
-  readonly read: (contents: readonly string[]) => Promise<T> | T;
-  readonly onChange: (value: T) => void;
+  /** Code that uses certificates adds a source, from which the metric of their expiry is computed. */
+  readonly certificateSources?: CertificateSource[] | undefined;
 }
 
-/**
- * Thrown by `read` if the files are valid but a dependency is unavailable. The reload is retried.
- */
+export interface LoadOptions<T> {
+  /** The flag that names the files. */
+  readonly flag: string;
+  /**
+   * Builds the value from the files that it reads through `read`, which are then watched. If a
+   * reload throws, the previous value stays in use.
+   */
+  readonly load: (read: ReadText) => Promise<T>;
+  /** Called after each successful reload. */
+  readonly onChange?: (value: T) => void;
+}
+
+/** Thrown by a reload if the files are valid but a dependency is unavailable. It is retried. */
 export class RetryableReloadError extends Error {}
 
+/** The text of each file by its path, or undefined for a file that could not be read. */
+type Contents = Map<string, string | undefined>;
+
 /**
- * Polls until the signal aborts.
- * @param contentsInUse The contents that are currently in use.
+ * Loads a value now, and again whenever one of its files changes, until the signal aborts. Returns
+ * a getter for the value in use. Rejects if the first load does.
  */
-export async function watchFiles<T>(
+export async function loadAndWatch<T>(options: LoadOptions<T>, deps: ReloadDeps): Promise<() => T> {
+  const contents: Contents = new Map();
+  let current: T = await options.load(recordInto(contents, readSettingsText));
+  const onChange = (value: T): void => {
+    current = value;
+    options.onChange?.(value);
+  };
+  if (contents.size > 0) void poll({ ...options, onChange }, deps, contents);
+  return () => current;
+}
+
+export interface FileWatchOptions<T> extends ReloadDeps, Omit<LoadOptions<T>, 'load'> {
+  readonly paths: readonly string[];
+  /** Parses the new contents. If it throws, the previous value stays in use. */
+  readonly read: (contents: readonly string[]) => Promise<T> | T;
+}
+
+/** As `loadAndWatch`, for files that the caller has already loaded with the contents `inUse`. */
+export function watchFiles<T>(
   options: FileWatchOptions<T>,
-  contentsInUse: readonly string[],
+  inUse: readonly string[],
 ): Promise<void> {
-  const { paths, flag, clock, signal, log, read, onChange } = options;
-  const fields = { flag, file: paths.join(', ') };
-  let lastContents: readonly string[] | undefined = contentsInUse;
-  let failedReads = 0;
+  const { paths, read: parse } = options;
+  const load = async (read: ReadText): Promise<T> => parse(await Promise.all(paths.map(read)));
+  const contents = new Map(paths.map((path, index) => [path, inUse[index]]));
+  return poll({ ...options, load }, options, contents);
+}
+
+async function poll<T>(
+  { flag, load, onChange }: LoadOptions<T>,
+  { clock, signal, log }: ReloadDeps,
+  first: Contents,
+): Promise<void> {
+  // A pipe can be read only once, so it keeps its first contents.
+  const read: ReadText = async (path) =>
+    (await stat(path)).isFile() ? readSettingsText(path) : (first.get(path) ?? rejectPipe(path));
+  let attempted = first;
+  let mustRetry = false;
+  let wasMissing = false;
   for (;;) {
     await sleep(clock, pollIntervalMs, signal);
     if (signal.aborted) return;
-    const contents = await readFiles(paths).catch((error: unknown) => {
-      // A file that is being replaced can be missing once.
-      if (++failedReads === 2) log('failed to reload file', fields, error);
-      return undefined;
-    });
-    if (contents !== undefined) failedReads = 0;
-    // A file that is missing or being replaced does not affect the value in use.
-    if (contents === undefined || contents.every((text, index) => text === lastContents?.[index]))
-      continue;
-    lastContents = contents;
+    const paths = [...attempted.keys()];
+    const texts = await Promise.all(paths.map((path) => read(path).catch(() => undefined)));
+    const hasChanged = paths.some((path, index) => texts[index] !== attempted.get(path));
+    // A file that is being replaced can be missing once.
+    const isNewlyMissing: boolean = texts.includes(undefined) && !wasMissing;
+    wasMissing = texts.includes(undefined);
+    if (isNewlyMissing || !(hasChanged || mustRetry)) continue;
+    attempted = new Map();
+    mustRetry = false;
+    const fields = { flag, file: paths.join(', ') };
     try {
-      onChange(await read(contents));
+      const value = await load(recordInto(attempted, read));
+      onChange?.(value);
       log('file reloaded', fields);
     } catch (error) {
       log('failed to reload file', fields, error);
-      if (error instanceof RetryableReloadError) lastContents = undefined;
+      mustRetry = error instanceof RetryableReloadError;
     }
   }
 }
 
+const recordInto =
+  (contents: Contents, read: ReadText): ReadText =>
+  async (path) => {
+    contents.set(path, undefined);
+    const text = await read(path);
+    contents.set(path, text);
+    return text;
+  };
+
+function rejectPipe(path: string): never {
+  throw new Error(`${path} is not a regular file`);
+}
+
 export const readFiles = (paths: readonly string[]): Promise<string[]> =>
-  Promise.all(paths.map(async (path) => decodeText(await readFile(path))));
+  Promise.all(paths.map(readSettingsText));

@@ -1,17 +1,17 @@
 // Reads files that flags name, and reports failures as a UsageError that includes the flag.
-import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import { UsageError } from '../flags/config.js';
-import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
+import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.js';
 
-/** Reads the file and parses it with `read`, which throws if the contents are invalid. */
+/** Reads the file and parses it with `parse`, which throws if the contents are invalid. */
 export async function readFlagFile<T>(
   flag: string,
   path: string,
-  read: (text: string) => T | Promise<T>,
+  parse: (text: string) => T | Promise<T>,
+  read: ReadText = readSettingsText,
 ): Promise<T> {
   try {
-    return await read(decodeText(await readFile(path)));
+    return await parse(await read(path));
   } catch (error) {
     throw flagFileError(flag, path, error);
   }

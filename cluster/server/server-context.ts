@@ -15,6 +15,7 @@ import type { Encryption } from './storage-backend/encryption.js';
 import type { MemberSharedSettings } from './storage-backend/shared-settings.js';
 import type { OpenStore } from './storage-backend/types.js';
 import type { MutableCredentials } from './certs/credential-files.js';
+import type { CertificateSource } from './certs/expiration-metric.js';
 import type { Memory } from '../../runtime/memory/memory.js';
 
 /** The dependencies that the caller injects into a server. */
@@ -29,6 +30,8 @@ export interface ServerDeps {
   readonly onClusterEvent: (event: ClusterEvent) => void;
   /** Receives every API warning that is returned to a client, including duplicates. */
   readonly onWarning: (text: string) => void;
+  /** Collects the sources of the metric of certificate expiry. */
+  readonly certificateSources?: CertificateSource[] | undefined;
   /** The console's fault injector, if fault injection is enabled. */
   readonly faultInjector?: FaultInjector | undefined;
   /** The cluster that --join names. */

@@ -76,7 +76,7 @@ export async function startServer(
   signal?: AbortSignal,
   overrides: Partial<ServerDeps> = {},
 ): Promise<RunningServer> {
-  const serverDeps = { ...defaultDeps, memory: new Memory(), ...overrides };
+  const serverDeps = { ...defaultDeps, memory: new Memory(), certificateSources: [], ...overrides };
   const trace = new Trace(serverDeps.clock);
   if (config.ignoredSettings.length > 0)
     serverDeps.log('settings are ignored', { settings: config.ignoredSettings.join(' ') });
@@ -84,12 +84,13 @@ export async function startServer(
   if (config.kubeconfigPath !== undefined)
     await serverDeps.host.checkKubeconfigReplaceable(config.kubeconfigPath, config.dataDir);
   const credentials = await serverDeps.host.readCredentials(config);
-  const admissionSetup = await loadAdmissionSetup(config);
   const { controllers, simulation } = await selectControllers(config, serverDeps);
   const testRules = await readTestRules(config);
   const lifetime = new ShutdownStack();
   try {
-    const encryption = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
+    const reloadDeps = { ...serverDeps, signal: lifetime.signal };
+    const admissionSetup = await loadAdmissionSetup(config, reloadDeps);
+    const encryption = await openEncryption(config, reloadDeps);
     const sharedSettings = await openSharedSettings(config, serverDeps, encryption);
     const storeDeps = { ...serverDeps, sharedSettings, trace, signal, lifetime };
     const openedStore = await openStore(config, storeDeps);

@@ -18,6 +18,8 @@ import { detectResources, envDetector, resourceFromAttributes } from '@opentelem
 import { BatchSpanProcessor, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace';
 import { RequestSpanCollector, type RequestTrace } from '../../console/request-spans.js';
 import { Recorder, type RecorderSource } from '../../console/recorder.js';
+import { hostAndPort } from '../../runtime/net/host-and-port.js';
+import { chooseProxy } from '../../runtime/net/proxy.js';
 import { spanNameForRoute } from './route.js';
 import type { TracingConfig } from './tracing-config.js';
 
@@ -43,6 +45,7 @@ export function exportSpans({
   onExportError,
 }: SpanExportDeps): SpanExport {
   const { endpoint, samplingRate } = config;
+  if (!endpoint.startsWith('unix:')) applyProxyRule(endpoint);
   const exporter = new OTLPTraceExporter({
     url: endpoint.startsWith('unix:') ? endpoint : `http://${endpoint}`,
     credentials: credentials.createInsecure(),
@@ -84,6 +87,18 @@ export function exportSpans({
       await provider.shutdown();
     },
   };
+}
+
+/**
+ * grpc-js has its own reading of the proxy variables, which does not exempt loopback, and the
+ * exporter takes no channel options. These two variables take precedence over the general ones.
+ * Like grpc-go, this uses HTTPS_PROXY although the connection has no TLS.
+ */
+function applyProxyRule(endpoint: string): void {
+  const url = new URL(`https://${endpoint}`);
+  const proxy = chooseProxy(url);
+  if (proxy !== undefined) process.env['grpc_proxy'] = proxy.href;
+  process.env['no_grpc_proxy'] = proxy ? 'no-host.invalid' : hostAndPort(url.href).host;
 }
 
 /** Wraps an exporter to report failures. Consecutive failures are reported once. */

@@ -1,6 +1,5 @@
 // Parses the TracingConfiguration of --tracing-config-file, which sets the collector endpoint and
 // the sampling rate.
-import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import { UsageError } from '../flags/config.js';
 import {
@@ -9,7 +8,7 @@ import {
   configApiVersions,
   type ConfigKind,
 } from '../../apiserver/apimachinery/config-file.js';
-import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
 
 export interface TracingConfig {
   /** A plaintext gRPC target: `host:port` or `unix:///path`. */
@@ -29,7 +28,7 @@ const perMillion = 1_000_000;
 /** @throws UsageError if the file is unreadable or invalid. */
 export async function readTracingConfig(path: string): Promise<TracingConfig> {
   try {
-    return parseTracingConfig(decodeText(await readFile(path)));
+    return parseTracingConfig(await readSettingsText(path));
   } catch (error) {
     throw new UsageError(`--tracing-config-file ${path}: ${errorMessage(error)}`);
   }

@@ -1,18 +1,17 @@
 // Downloads a file from a URL that the user names. It uses node:http, because fetch() cannot use a
 // proxy in Node.js 20.
 import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
-import { isIP } from 'node:net';
+import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect as connectTls } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { forwardAbort } from '../concurrency/any-signal.js';
 import { errorMessage } from '../text/error-message.js';
 import { readInputStream } from '../files/read-input.js';
 import { systemTimer, type Timer } from '../time/timer.js';
 import { hostAndPort } from './host-and-port.js';
-import { chooseProxy, openTunnel } from './proxy.js';
+import { chooseProxy, connectTlsTo } from './proxy.js';
+import { clientTlsOptions, serverNameOf } from './tls-options.js';
 
 const idleTimeoutMs = 30_000;
 const maxRedirects = 20;
@@ -138,21 +137,19 @@ async function createRequest(url: URL, signal: AbortSignal): Promise<ClientReque
     'Accept-Encoding': 'gzip',
     'User-Agent': 'frontdesk',
   };
-  const proxy = chooseProxy(url);
-  if (proxy === undefined) return requestOf(url)(url, { headers, signal });
   if (url.protocol === 'https:') {
-    const socket = await openTunnel(proxy, hostAndPort(url.href), signal);
-    const createConnection = (): ReturnType<typeof connectTls> =>
-      connectTls({ socket, ...tlsNamesOf(url) });
-    return httpsRequest(url, { headers, signal, createConnection });
+    const socket = await connectTlsTo(url, clientTlsOptions(), signal);
+    return httpsRequest(url, { headers, signal, createConnection: () => socket });
   }
+  const proxy = chooseProxy(url);
+  if (proxy === undefined) return httpRequest(url, { headers, signal });
   // Most proxies refuse a tunnel to port 80, so they get the whole URL (RFC 9112, section 3.2.2).
   const credentials = decodeURIComponent(`${proxy.username}:${proxy.password}`);
   const authorization = credentials !== ':' && {
     'Proxy-Authorization': `Basic ${Buffer.from(credentials).toString('base64')}`,
   };
   return requestOf(proxy)(proxy.origin, {
-    ...tlsNamesOf(proxy),
+    ...(proxy.protocol === 'https:' && tlsOptionsOf(proxy)),
     path: url.origin + url.pathname + url.search,
     headers: { ...headers, ...authorization },
     signal,
@@ -163,9 +160,9 @@ const requestOf = ({ protocol }: URL): typeof httpsRequest =>
   protocol === 'https:' ? httpsRequest : httpRequest;
 
 /** The certificate is checked against `host`. SNI does not allow an IP address. */
-function tlsNamesOf(url: URL): { host: string; servername: string } {
+function tlsOptionsOf(url: URL): RequestOptions {
   const { host } = hostAndPort(url.href);
-  return { host, servername: isIP(host) === 0 ? host : '' };
+  return { ...clientTlsOptions(), host, servername: serverNameOf(host) };
 }
 
 /** The pipeline passes an error of the response on to the stream that it returns. */

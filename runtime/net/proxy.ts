@@ -1,11 +1,17 @@
 // Chooses a forward proxy for an outgoing connection, and opens a tunnel through it. The variables
 // follow Go's golang.org/x/net/http/httpproxy, so that kubectl and frontdesk choose alike.
+//
+// A server asks this file for its connections to the outside: OIDC issuers, webhooks with a URL and
+// the trace collector. It reaches the parts of its cluster directly: peers, etcd, kubelets, Pods and
+// Services.
 import { EventEmitter } from 'node:events';
 import type { ClientRequest } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
+import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { forwardAbort } from '../concurrency/any-signal.js';
 import { errorMessage } from '../text/error-message.js';
 import { hostAndPort } from './host-and-port.js';
+import { clientTlsOptions, serverNameOf } from './tls-options.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 type Address = ReturnType<typeof hostAndPort>;
@@ -87,7 +93,10 @@ export async function openTunnel(
   let status = 0;
   request.once('proxyConnect', ({ statusCode }: { statusCode: number }) => (status = statusCode));
   try {
-    const agent = new HttpsProxyAgent(proxy, { signal: opening.signal });
+    const agent = new HttpsProxyAgent(proxy, {
+      ...(proxy.protocol === 'https:' && clientTlsOptions()),
+      signal: opening.signal,
+    });
     const socket = await agent.connect(request, { ...target, secureEndpoint: false });
     if (status !== 200) throw new Error(`it returned ${status}`);
     return socket;
@@ -100,4 +109,19 @@ export async function openTunnel(
   } finally {
     stopForwarding();
   }
+}
+
+/**
+ * Opens a TLS connection to the host of an https:// URL, through the proxy that applies to it. The
+ * handshake is still pending. `signal` has no effect once the socket has been returned.
+ */
+export async function connectTlsTo(
+  url: URL,
+  tls: ConnectionOptions,
+  signal: AbortSignal,
+): Promise<TLSSocket> {
+  const address = hostAndPort(url.href);
+  const proxy = chooseProxy(url);
+  const tunnel = proxy && { socket: await openTunnel(proxy, address, signal) };
+  return connectTls({ servername: serverNameOf(address.host), ...tls, ...address, ...tunnel });
 }

@@ -5,13 +5,20 @@
 // what that CA issued, and nothing issued by its root or by a sibling.
 import { constants } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { SecureContextOptions, SecureVersion, Server } from 'node:tls';
+import {
+  createSecureContext,
+  type SecureContext,
+  type SecureContextOptions,
+  type SecureVersion,
+  type Server,
+} from 'node:tls';
+import { readSystemRoots, systemRootLocations } from './system-roots.js';
 import { keyExchangeGroups } from './tls-groups.js';
 
 type Pem = string | Uint8Array;
 
 export interface TlsSettings {
-  /** The CA bundles that verify the other side. The default is Node.js's root CAs. */
+  /** The CA bundles that verify the other side. A client's default is the system's root CAs. */
   readonly ca?: Pem | readonly string[] | undefined;
   readonly cert?: Pem | undefined;
   readonly key?: Pem | undefined;
@@ -21,8 +28,29 @@ export interface TlsSettings {
   readonly maxVersion?: SecureVersion | undefined;
 }
 
-/** Returns options for `tls.connect`, `https.Agent` and `tls.createSecureContext`. */
-export function clientTlsOptions(settings: TlsSettings): SecureContextOptions {
+/** Parsing the system's roots takes about 100 ms, so the contexts that hold them are shared. */
+const systemContexts = new Map<string, SecureContext>();
+const maxSystemContexts = 16;
+
+/**
+ * Returns options for `tls.connect` and `https.Agent`. A client that verifies nothing passes an
+ * empty list as `ca`.
+ * @throws If the key is invalid or does not match the certificate.
+ */
+export function clientTlsOptions(settings: TlsSettings = {}): { secureContext: SecureContext } {
+  const options = contextOptions(settings);
+  if (settings.ca !== undefined) return { secureContext: createSecureContext(options) };
+  const locations = systemRootLocations();
+  const id = JSON.stringify([locations, options]);
+  const secureContext =
+    systemContexts.get(id) ??
+    createSecureContext(contextOptions({ ...settings, ca: readSystemRoots(locations) }));
+  if (systemContexts.size === maxSystemContexts) systemContexts.clear();
+  systemContexts.set(id, secureContext);
+  return { secureContext };
+}
+
+function contextOptions(settings: TlsSettings): SecureContextOptions {
   const { ca, cert, key, ciphers, minVersion, maxVersion } = settings;
   return {
     // Without a bundle, the flag would only make Node.js copy its root store.
@@ -40,7 +68,7 @@ export function clientTlsOptions(settings: TlsSettings): SecureContextOptions {
 
 /** Returns options for a TLS server. Call `trustIntermediateCas` after applying them. */
 export const serverTlsOptions = (settings: TlsSettings): SecureContextOptions => ({
-  ...clientTlsOptions(settings),
+  ...contextOptions(settings),
   ecdhCurve: keyExchangeGroups(),
   // A resumed session lacks the intermediate CAs that the client presented, and authentication
   // and revocation checks need them. During a renegotiation, which Go refuses too, a socket shows a

@@ -1,7 +1,7 @@
 // Parses --auth-token in etcd's format: `simple`, or
 // `jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m`.
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { maxSettingsBytes, readInputFile } from '../../runtime/files/read-input.js';
 import { isSameKey } from '../../runtime/collections/is-same-key.js';
 
 export interface JwtOption {
@@ -65,6 +65,8 @@ function parseJwt(values: ReadonlyMap<string, string>): JwtOption {
   return { type: 'jwt', algorithm, ...keys, ttlMs: ttl ? parseTtl(ttl) : defaultJwtTtlMs };
 }
 
+const readKeyFile = (path: string): Buffer => readInputFile(path, maxSettingsBytes);
+
 function readKeys(
   keyType: string,
   publicFile: string | undefined,
@@ -72,11 +74,11 @@ function readKeys(
 ): { readonly signKey?: KeyObject; readonly verifyKey: KeyObject } {
   if (keyType === 'secret') {
     if (!privateFile) throw flagError('priv-key is missing');
-    const secret = createSecretKey(readFileSync(privateFile));
+    const secret = createSecretKey(readKeyFile(privateFile));
     return { signKey: secret, verifyKey: secret };
   }
-  const signKey = privateFile ? createPrivateKey(readFileSync(privateFile)) : undefined;
-  const providedKey = publicFile ? createPublicKey(readFileSync(publicFile)) : undefined;
+  const signKey = privateFile ? createPrivateKey(readKeyFile(privateFile)) : undefined;
+  const providedKey = publicFile ? createPublicKey(readKeyFile(publicFile)) : undefined;
   const derivedKey = signKey && createPublicKey(signKey);
   const verifyKey = providedKey ?? derivedKey;
   if (!verifyKey) throw flagError('pub-key and priv-key are missing');

@@ -1,6 +1,6 @@
 // The connection to one etcd server. It is opened on demand and reopens automatically. A call to an
 // unreachable endpoint fails at once, so that the caller can try another.
-import { checkServerIdentity, createSecureContext } from 'node:tls';
+import { checkServerIdentity } from 'node:tls';
 import {
   Client,
   connectivityState,
@@ -13,11 +13,13 @@ import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js
 
 /** All values are PEM. */
 export interface EtcdClientTls {
-  /** The CA bundle that verifies the servers. The default is Node.js's root CAs. */
+  /** The CA bundle that verifies the servers. The default is the system's root CAs. */
   readonly ca?: Uint8Array;
   /** The client's own certificate and key. */
   readonly cert?: Uint8Array;
   readonly key?: Uint8Array;
+  /** Returns the values for the next connection. The result is the same object until they change. */
+  readonly latest?: () => EtcdClientTls;
 }
 
 export type CallEffect = 'reads' | 'writes';
@@ -40,6 +42,8 @@ export class Endpoint {
   readonly calls = new Map<{ cancel(): void }, CallEffect>();
   readonly #clock: Clock;
   readonly #createClient: (overrides?: ChannelOptions) => Client;
+  readonly #latestTls: () => EtcdClientTls | undefined;
+  readonly #tlsByClient = new WeakMap<Client, EtcdClientTls | undefined>();
   #client: Client;
   #pageClient: Client | undefined;
   #isClosed = false;
@@ -50,7 +54,6 @@ export class Endpoint {
     this.#clock = clock;
     const { target, isSecure } = parseEndpoint(url, tls !== undefined);
     const address = ipAddressOf(target);
-    const security = isSecure ? tlsCredentials(tls, address) : credentials.createInsecure();
     const options = {
       // grpc-js always sends an SNI name, and Node.js 26 rejects an IP address as one.
       ...(address !== undefined && { 'grpc.ssl_target_name_override': 'etcd.invalid' }),
@@ -69,19 +72,41 @@ export class Endpoint {
       'grpc.enable_channelz': 0,
       'grpc-node.flow_control_window': 4 * 2 ** 20,
     };
-    this.#createClient = (overrides) => new Client(target, security, { ...options, ...overrides });
+    this.#latestTls = tls?.latest ?? (() => tls);
+    this.#createClient = (overrides) => {
+      const latest = this.#latestTls();
+      const security = isSecure ? tlsCredentials(latest, address) : credentials.createInsecure();
+      const client = new Client(target, security, { ...options, ...overrides });
+      this.#tlsByClient.set(client, latest);
+      return client;
+    };
     this.#client = this.#createClient();
   }
 
   get client(): Client {
+    this.#client = this.#closeIfOutdated(this.#client) ?? this.#createClient();
     return this.#client;
   }
 
   clientFor(connection: Connection): Client {
     // After `close`, the main client makes the call fail.
-    if (connection === 'main' || this.#isClosed) return this.#client;
+    if (connection === 'main' || this.#isClosed) return this.client;
+    this.#pageClient &&= this.#closeIfOutdated(this.#pageClient);
     this.#pageClient ??= this.#createClient({ 'grpc.max_receive_message_length': maxPageBytes });
     return this.#pageClient;
+  }
+
+  /**
+   * A gRPC client keeps its certificates, so after a renewal it is closed once it has lost its
+   * connection. Returns the client if it stays open.
+   */
+  #closeIfOutdated(client: Client): Client | undefined {
+    if (this.#tlsByClient.get(client) === this.#latestTls()) return client;
+    const state = client.getChannel().getConnectivityState(false);
+    if (state !== connectivityState.IDLE && state !== connectivityState.TRANSIENT_FAILURE)
+      return client;
+    client.close();
+    return undefined;
   }
 
   /** Resolves to true once connecting has succeeded or failed, and to false after a timeout or a reset. */
@@ -130,7 +155,7 @@ export class Endpoint {
 function tlsCredentials(tls: EtcdClientTls = {}, address?: string): ChannelCredentials {
   if ((tls.cert === undefined) !== (tls.key === undefined))
     throw new Error('an etcd client certificate and its key must be given together');
-  return credentials.createFromSecureContext(createSecureContext(clientTlsOptions(tls)), {
+  return credentials.createFromSecureContext(clientTlsOptions(tls).secureContext, {
     checkServerIdentity: (host, certificate) => checkServerIdentity(address ?? host, certificate),
   });
 }

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
 import { parseAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.js';
 import { compileAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/config-validation.js';
 import { parseAuthorizationConfiguration } from '../../cluster/server/auth/authorization-configuration.js';
@@ -22,10 +23,9 @@ it('the example AuthorizationConfiguration is valid', async () => {
   try {
     const file = readPage('manifests/config/authorization.yaml');
     const local = file.replace('/etc/frontdesk/office.kubeconfig', office.kubeconfig);
-    expect((await parseAuthorizationConfiguration(local)).map(({ name }) => name)).toEqual([
-      'rbac',
-      'office',
-    ]);
+    expect(
+      (await parseAuthorizationConfiguration(local, readSettingsText)).map(({ name }) => name),
+    ).toEqual(['rbac', 'office']);
   } finally {
     await office.close();
     await rm(directory, { recursive: true });

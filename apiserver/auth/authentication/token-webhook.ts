@@ -45,7 +45,7 @@ const responseShape = struct('TokenReview', {
 });
 
 export interface TokenWebhookOptions {
-  readonly endpoint: WebhookEndpoint;
+  readonly endpoint: () => WebhookEndpoint;
   readonly client: WebhookClient;
   readonly version: 'v1' | 'v1beta1';
   /** The API server's audiences, which apply if the webhook's response lists none. */
@@ -126,7 +126,7 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
     };
     const retryOptions = { clock, signal, timeoutMs };
     const response = checkResponseKind(
-      await callWithRetry(client, endpoint, JSON.stringify(review), retryOptions),
+      await callWithRetry(client, endpoint(), JSON.stringify(review), retryOptions),
       { group: 'authentication.k8s.io', version, kind: 'TokenReview' },
     );
     checkTypes(response, responseShape);

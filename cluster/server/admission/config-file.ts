@@ -1,13 +1,12 @@
 // Reads --admission-control-config-file. As in kube-apiserver, it is an AdmissionConfiguration in
 // which each plugin has an inline configuration or the path of another file.
-import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/text/error-message.js';
 import { UsageError } from '../../flags/config.js';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { checkFields, struct, stringFields } from '../../../apiserver/apimachinery/config-file.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
+import { readSettingsText } from '../../../apiserver/apimachinery/settings-text.js';
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
 import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.js';
 
@@ -79,7 +78,7 @@ async function readConfigurationFile(path: string): Promise<ReadonlyMap<string, 
 }
 
 async function readYaml(path: string): Promise<JsonObject> {
-  const document = parseYamlDocument(decodeText(await readFile(path)));
+  const document = parseYamlDocument(await readSettingsText(path));
   if (!isJsonObject(document)) throw new Error(`there is no object in ${path}`);
   return document;
 }

@@ -11,6 +11,7 @@ import type { PluginOptions } from '../../../apiserver/admission/plugins/default
 import type { Config } from '../../flags/config.js';
 import { pluginOrder } from '../../flags/admission-plugin-order.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { ReloadDeps } from '../file-watcher.js';
 import { readPluginConfigurations, invalidPluginConfiguration } from './config-file.js';
 import { readAdmissionWebhookConfig, type AdmissionWebhookConfig } from './webhook-credentials.js';
 
@@ -22,9 +23,10 @@ export interface AdmissionSetup {
   readonly webhookConfig: AdmissionWebhookConfig;
 }
 
-export async function loadAdmissionSetup({
-  admissionPlugins: { enabled, configFile },
-}: Config): Promise<AdmissionSetup> {
+export async function loadAdmissionSetup(
+  { admissionPlugins: { enabled, configFile } }: Config,
+  deps: ReloadDeps,
+): Promise<AdmissionSetup> {
   const configurations =
     configFile === undefined
       ? new Map<string, JsonObject>()
@@ -34,7 +36,7 @@ export async function loadAdmissionSetup({
       ? {}
       : await import('../../../apiserver/admission/plugins/optional/optional-plugins.js');
   const webhookConfig =
-    configurations.size === 0 ? {} : await readAdmissionWebhookConfig(configurations);
+    configurations.size === 0 ? {} : await readAdmissionWebhookConfig(configurations, deps);
   return { configurations, optional, webhookConfig };
 }
 

@@ -1,4 +1,4 @@
-// Reads the kubeconfigs that the admission configuration file references: the ImagePolicyWebhook
+// Watches the kubeconfigs that the admission configuration file references: the ImagePolicyWebhook
 // endpoint, and the credentials to present to admission webhooks.
 import { isAbsolute } from 'node:path';
 import { checkConfigurationKind } from '../../../apiserver/admission/plugins/optional/configuration.js';
@@ -10,20 +10,22 @@ import {
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
-  endpointFromKubeconfig,
   loadAdmissionKubeconfig,
   type WebhookCredentials,
 } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
 import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.js';
+import { certificatesOf, watchWebhookEndpoint } from '../certs/webhook-endpoint.js';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
 import { invalidPluginConfiguration } from './config-file.js';
 
 export interface AdmissionWebhookConfig {
-  /** The endpoint that ImagePolicyWebhook calls. */
-  readonly imagePolicy?: WebhookEndpoint | undefined;
+  /** Returns the endpoint that ImagePolicyWebhook calls. */
+  readonly imagePolicy?: (() => WebhookEndpoint) | undefined;
   /** Returns the credentials for the admission webhook at `host:port`. */
   readonly credentialsFor?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
+const flag = 'admission-control-config-file';
 const mutatingPlugin = 'MutatingAdmissionWebhook';
 const validatingPlugin = 'ValidatingAdmissionWebhook';
 const version = 'apiserver.config.k8s.io/v1';
@@ -31,6 +33,7 @@ const version = 'apiserver.config.k8s.io/v1';
 /** @throws UsageError if a configuration or kubeconfig is invalid. */
 export async function readAdmissionWebhookConfig(
   configurations: ReadonlyMap<string, JsonObject>,
+  deps: ReloadDeps,
 ): Promise<AdmissionWebhookConfig> {
   const readPlugin = async <T>(
     plugin: string,
@@ -55,14 +58,34 @@ export async function readAdmissionWebhookConfig(
       throw new Error(
         formatFieldErrors([invalid('kubeConfigFile', path, 'must be an absolute file path')]),
       );
-    return loadAdmissionKubeconfig(path);
+    return watchCredentials(path, deps);
   };
   return {
-    imagePolicy: await readPlugin('ImagePolicyWebhook', (configuration) =>
-      endpointFromKubeconfig(getString(configuration, 'imagePolicy', 'kubeConfigFile')),
-    ),
+    imagePolicy: await readPlugin('ImagePolicyWebhook', (configuration) => {
+      const path = getString(configuration, 'imagePolicy', 'kubeConfigFile');
+      return watchWebhookEndpoint({ flag, path, name: 'image-policy-webhook' }, deps);
+    }),
     credentialsFor:
       (await readPlugin(validatingPlugin, loadCredentials)) ??
       (await readPlugin(mutatingPlugin, loadCredentials)),
   };
+}
+
+async function watchCredentials(
+  path: string,
+  deps: ReloadDeps,
+): Promise<AdmissionWebhookConfig['credentialsFor']> {
+  const latest = await loadAndWatch(
+    { flag, load: (read) => loadAdmissionKubeconfig(path, read) },
+    deps,
+  );
+  deps.certificateSources?.push(() =>
+    Object.fromEntries(
+      [...latest().users].map(([name, user]) => [
+        `admission-webhook/${name}`,
+        certificatesOf(user),
+      ]),
+    ),
+  );
+  return (target) => latest().credentialsFor(target);
 }

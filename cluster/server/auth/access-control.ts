@@ -50,6 +50,7 @@ export async function openAccessControl(
     clock,
     log,
     signal: lifetime.signal,
+    certificateSources: context.certificateSources,
   });
   const access = {
     authenticator,

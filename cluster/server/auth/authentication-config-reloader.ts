@@ -24,17 +24,20 @@ import type {
 import { UsageError, type Config } from '../../flags/config.js';
 import type { OidcConfig } from '../../flags/authentication-config.js';
 import { formatFieldErrors } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import { watchFiles, RetryableReloadError } from '../file-watcher.js';
-import { readFlagFileText } from '../flag-files.js';
+import { sleep } from '../../../runtime/time/clock.js';
+import {
+  loadAndWatch,
+  watchFiles,
+  RetryableReloadError,
+  type ReloadDeps,
+} from '../file-watcher.js';
+import { checkCertificate } from '../certs/credential-files.js';
+import { readFlagFile, readFlagFileText } from '../flag-files.js';
 import { ReloadMetrics } from './reload-metrics.js';
-import type { Log } from '../logger.js';
 import { withUsageError } from '../../../runtime/options/flag-parser.js';
 
-export interface AuthenticatorsDeps {
-  readonly clock: Clock;
+export interface AuthenticatorsDeps extends Omit<ReloadDeps, 'signal'> {
   readonly lifetime: { readonly signal: AbortSignal };
-  readonly log: Log;
 }
 
 /** The time that new issuers have to respond, and that old ones have to finish pending requests. */
@@ -46,19 +49,30 @@ export async function createOidcAuthenticator(
   deps: AuthenticatorsDeps,
 ): Promise<AudienceAwareAuthenticator> {
   const { caFile, algorithms } = oidc;
-  const caBundle = caFile === undefined ? '' : await readFlagFileText('oidc-ca-file', caFile);
+  const caBundle = caFile === undefined ? undefined : await watchOidcCa(caFile, deps);
   const { jwt } = withUsageError('--oidc-issuer-url', () =>
     compileAuthenticationConfiguration(
-      configurationFromOidcFlags(oidc, caBundle),
+      configurationFromOidcFlags(oidc, caBundle?.() ?? ''),
       config.accountTokens.issuers,
     ),
   );
   const issuers = new JwtAuthenticator(jwt, {
     ...optionsOf(config, deps),
     algorithms,
+    caBundle,
   });
   void issuers.initialize();
   return issuers;
+}
+
+async function watchOidcCa(path: string, deps: AuthenticatorsDeps): Promise<() => string> {
+  const flag = 'oidc-ca-file';
+  const latest = await loadAndWatch(
+    { flag, load: (read) => readFlagFile(flag, path, checkCertificate, read) },
+    { ...deps, signal: deps.lifetime.signal },
+  );
+  deps.certificateSources?.push(() => ({ oidc: { ca: latest() } }));
+  return latest;
 }
 
 /** @throws UsageError if the file is unreadable or invalid. */

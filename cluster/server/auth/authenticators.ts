@@ -56,24 +56,32 @@ async function createJwtAuthenticators(
 async function openWebhook(
   { accountTokens: { audiences } }: Config,
   { file, version, cacheTtlMs }: TokenWebhookConfig,
-  { clock, lifetime: { signal } }: AuthenticatorsDeps,
+  deps: AuthenticatorsDeps,
 ): Promise<AudienceAwareAuthenticator> {
-  const [{ WebhookTokenAuthenticator }, { WebhookClient }, { endpointFromKubeconfig }] =
+  const { clock } = deps;
+  const { signal } = deps.lifetime;
+  const [{ WebhookTokenAuthenticator }, { WebhookClient }, { watchWebhookEndpoint }] =
     await Promise.all([
       import('../../../apiserver/auth/authentication/token-webhook.js'),
       import('../../../apiserver/webhook-client/webhook-client.js'),
-      import('../../../apiserver/webhook-client/kubeconfig-endpoint.js'),
+      import('../certs/webhook-endpoint.js'),
     ]);
   const client = new WebhookClient(yieldToEventLoop);
   signal.addEventListener('abort', () => {
     client.close();
   });
-  const endpoint = await endpointFromKubeconfig(file).catch((error: unknown) => {
-    throw flagFileError('authentication-token-webhook-config-file', file, error);
-  });
-  const headers = { 'User-Agent': 'kube-apiserver', ...endpoint.headers };
+  const flag = 'authentication-token-webhook-config-file';
+  const kubeconfig = { flag, path: file, name: 'authentication-webhook' };
+  const latest = await watchWebhookEndpoint(kubeconfig, { ...deps, signal }).catch(
+    (error: unknown) => {
+      throw flagFileError(flag, file, error);
+    },
+  );
   return new WebhookTokenAuthenticator({
-    endpoint: { ...endpoint, headers },
+    endpoint: () => ({
+      ...latest(),
+      headers: { 'User-Agent': 'kube-apiserver', ...latest().headers },
+    }),
     client,
     version,
     audiences,

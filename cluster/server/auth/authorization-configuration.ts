@@ -15,6 +15,7 @@ import {
   type ConfigKind,
 } from '../../../apiserver/apimachinery/config-file.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
 import { validateDns1123Subdomain } from '../../../apiserver/apimachinery/validation/names.js';
 import { webhookSettingsFromFile } from './webhook-authorizer-config.js';
 
@@ -50,12 +51,13 @@ const configuration: ConfigKind = {
 /** @throws Error that names the invalid field. */
 export async function parseAuthorizationConfiguration(
   source: string,
+  read: ReadText,
 ): Promise<readonly AuthorizerSpec[]> {
   const file = readConfigFile(source, configuration);
   const specs: AuthorizerSpec[] = [];
   for (const [index, authorizer] of getObjects(file, 'authorizers').entries()) {
     try {
-      specs.push(await parseAuthorizer(authorizer, specs));
+      specs.push(await parseAuthorizer(authorizer, specs, read));
     } catch (error) {
       throw new Error(`authorizers[${index}]: ${errorMessage(error)}`, { cause: error });
     }
@@ -68,6 +70,7 @@ export async function parseAuthorizationConfiguration(
 async function parseAuthorizer(
   authorizer: JsonObject,
   earlierSpecs: readonly AuthorizerSpec[],
+  read: ReadText,
 ): Promise<AuthorizerSpec> {
   const type = authorizationTypes.find((known) => known === authorizer['type']);
   if (type === undefined) throw new Error(`type: expected one of ${authorizationTypes.join(', ')}`);
@@ -84,5 +87,5 @@ async function parseAuthorizer(
     return { type, name };
   }
   if (webhook === undefined) throw new Error('webhook: required when type=Webhook');
-  return { type, name, webhook: await webhookSettingsFromFile(name, webhook) };
+  return { type, name, webhook: await webhookSettingsFromFile(name, webhook, read) };
 }

@@ -1,6 +1,6 @@
 // Builds the authorizer chain from --authorization-mode or --authorization-config. Optional
 // authorizers are loaded on demand.
-import { readFile } from 'node:fs/promises';
+import assert from 'node:assert/strict';
 import {
   UnionAuthorizer,
   type NamedAuthorizer,
@@ -21,8 +21,9 @@ import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
 import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.js';
 import type { AuthorizationMode } from '../../flags/parser/value-parsers.js';
 import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
-import type { FileWatchOptions } from '../file-watcher.js';
-import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
+import { certificatesOf } from '../certs/webhook-endpoint.js';
+import { readSettingsText, type ReadText } from '../../../apiserver/apimachinery/settings-text.js';
 import type { AuthorizerSpec } from './authorization-configuration.js';
 import type { WebhookAuthorizers } from './webhook-authorizers.js';
 
@@ -37,7 +38,7 @@ export interface OpenedAuthorizers {
   readonly metrics: () => readonly MetricSource[];
 }
 
-export type AuthorizersDeps = Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'> & {
+export type AuthorizersDeps = ReloadDeps & {
   /** Decides which permissions every node has. */
   readonly release?: Release;
 };
@@ -51,16 +52,26 @@ export async function openAuthorizers(
   const { modes, configFile } = config;
   const authorizer = new UnionAuthorizer([]);
   const families: (() => readonly MetricSource[])[] = [() => authorizer.families()];
+  let specsInUse: readonly AuthorizerSpec[] = [];
+  const use = async (specs: readonly AuthorizerSpec[]): Promise<void> => {
+    authorizer.replace(await factory.createAll(specs));
+    specsInUse = specs;
+  };
+  deps.certificateSources?.push(() =>
+    Object.fromEntries(
+      specsInUse.map(({ name, webhook }) => [
+        `authorization-webhook/${name}`,
+        certificatesOf(webhook?.endpoint ?? {}),
+      ]),
+    ),
+  );
   if (configFile === undefined) {
-    const specs = modes.map((type) => ({
-      type,
-      name: type === 'Webhook' ? 'default' : type.toLowerCase(),
-    }));
-    authorizer.replace(await factory.createAll(specs).catch(rethrowAsUsageError(modes.join())));
+    const load = async (read: ReadText): Promise<void> => use(await specsFromFlags(config, read));
+    const loading = loadAndWatch({ flag: 'authorization-webhook-config-file', load }, deps);
+    await loading.catch(rethrowAsUsageError(modes.join()));
   } else {
     const { watchAuthorizationConfig } = await import('./authorization-config-reloader.js');
-    const open = (specs: readonly AuthorizerSpec[]) => factory.createAll(specs);
-    const watching = watchAuthorizationConfig(configFile, open, authorizer, deps);
+    const watching = watchAuthorizationConfig(configFile, use, deps);
     families.push(
       await watching.catch(rethrowAsUsageError(`--authorization-config ${configFile}`)),
     );
@@ -73,6 +84,18 @@ export async function openAuthorizers(
     },
     metrics: () => [...families.flatMap((collect) => collect()), ...factory.metrics()],
   };
+}
+
+async function specsFromFlags(
+  { modes, webhook: flags }: AuthorizationConfig,
+  read: ReadText,
+): Promise<readonly AuthorizerSpec[]> {
+  const specOf = async (type: AuthorizationMode): Promise<AuthorizerSpec> => {
+    if (type !== 'Webhook') return { type, name: type.toLowerCase() };
+    const { webhookSettingsFromFlags } = await import('./webhook-authorizer-config.js');
+    return { type, name: 'default', webhook: await webhookSettingsFromFlags(flags, read) };
+  };
+  return Promise.all(modes.map(specOf));
 }
 
 /** Creates authorizers on demand. Each type is a singleton, except Webhook. */
@@ -132,7 +155,7 @@ class AuthorizerFactory {
         const { policyFile } = this.#config;
         if (policyFile === undefined) throw new Error('ABAC needs --authorization-policy-file');
         const { AbacAuthorizer } = await import('../../../apiserver/auth/authorization/abac.js');
-        return new AbacAuthorizer(decodeText(await readFile(policyFile)));
+        return new AbacAuthorizer(await readSettingsText(policyFile));
       }
       case 'Node': {
         const { NodeAuthorizer } =
@@ -148,9 +171,10 @@ class AuthorizerFactory {
     }
   }
 
-  async #createWebhook(spec: AuthorizerSpec): Promise<Mode> {
+  async #createWebhook({ webhook }: AuthorizerSpec): Promise<Mode> {
     const { WebhookAuthorizers } = await import('./webhook-authorizers.js');
     this.#webhooks ??= new WebhookAuthorizers(this.#deps);
-    return this.#webhooks.open(spec, this.#config.webhook);
+    assert(webhook !== undefined);
+    return this.#webhooks.open(webhook);
   }
 }

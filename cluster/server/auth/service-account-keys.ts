@@ -16,10 +16,12 @@ import { checkPrivateKey, readFileIfExists, writePrivate } from '../../../apiser
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import { ensureDirectory } from '../../../store/index.js';
-import { watchFiles, RetryableReloadError } from '../file-watcher.js';
+import { loadAndWatch, watchFiles, RetryableReloadError } from '../file-watcher.js';
 import { readFlagFile } from '../flag-files.js';
 import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.js';
 import type { CaBundleDeps } from '../certs/ca-bundle.js';
+
+const keyFileFlag = 'service-account-key-file';
 
 const publicKeys: SharedPemType = {
   keyPrefix: '.service-account-keys',
@@ -70,8 +72,19 @@ async function openKeys(
   const { keyFiles } = config.accountTokens;
   const initialKey = await openSigningKey(config);
   let { signing } = initialKey;
-  const keysFromFlags = await Promise.all(
-    keyFiles.map((path) => readFlagFile('service-account-key-file', path, parseServiceAccountKeys)),
+  const { signal } = lifetime;
+  const keysFromFlags = await loadAndWatch(
+    {
+      flag: keyFileFlag,
+      load: (read) =>
+        Promise.all(
+          keyFiles.map((path) => readFlagFile(keyFileFlag, path, parseServiceAccountKeys, read)),
+        ),
+      onChange: () => {
+        rebuildKeys();
+      },
+    },
+    { clock, log, signal },
   );
   /** Previous signing keys, so that tokens issued before a rotation stay valid. */
   const previousKeys: SigningKey[] = [];
@@ -82,11 +95,10 @@ async function openKeys(
     rebuildKeys();
   };
   const rebuildKeys = (): void => {
-    const all = [signing, ...previousKeys, ...keysFromFlags.flat(), ...peerKeys];
+    const all = [signing, ...previousKeys, ...keysFromFlags().flat(), ...peerKeys];
     keys = { signing, all: [...new Map(all.map((key) => [key.id, key])).values()] };
   };
   rebuildKeys();
-  const { signal } = lifetime;
   const sharingOptions = {
     store,
     clock,

@@ -12,16 +12,17 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
 import { endpointFromKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
 
 const maxTimeoutMs = 30_000;
 const maxConditions = 64;
 
-export async function webhookSettingsFromFlags({
-  configFile = '',
-  ...flagSettings
-}: Config['authorization']['webhook']): Promise<WebhookSettings> {
-  const endpoint = await endpointFromKubeconfig(configFile);
+export async function webhookSettingsFromFlags(
+  { configFile = '', ...flagSettings }: Config['authorization']['webhook'],
+  read: ReadText,
+): Promise<WebhookSettings> {
+  const endpoint = await endpointFromKubeconfig(configFile, read);
   const defaults = { timeoutMs: maxTimeoutMs, failsClosed: false, conditions: [] };
   return { ...defaults, ...flagSettings, name: 'default', endpoint };
 }
@@ -33,6 +34,7 @@ export async function webhookSettingsFromFlags({
 export async function webhookSettingsFromFile(
   name: string,
   webhook: JsonObject,
+  read: ReadText,
 ): Promise<WebhookSettings> {
   const version = requireOneOf(webhook, 'subjectAccessReviewVersion', ['v1', 'v1beta1']);
   const policy = requireOneOf(webhook, 'failurePolicy', ['NoOpinion', 'Deny']);
@@ -50,7 +52,7 @@ export async function webhookSettingsFromFile(
     version,
     timeoutMs,
     conditions,
-    endpoint: await endpointFromKubeconfig(getString(connection, 'kubeConfigFile')),
+    endpoint: await endpointFromKubeconfig(getString(connection, 'kubeConfigFile'), read),
     authorizedTtlMs: ttl('authorizedTTL', '5m', 'cacheAuthorizedRequests'),
     unauthorizedTtlMs: ttl('unauthorizedTTL', '30s', 'cacheUnauthorizedRequests'),
     failsClosed: policy === 'Deny',

@@ -4,12 +4,10 @@ import {
   type WebhookAuthorizerDeps,
 } from '../../../apiserver/auth/authorization/webhook/webhook-authorizer.js';
 import { WebhookMetrics } from '../../../apiserver/auth/authorization/webhook/webhook-metrics.js';
-import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
+import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
 import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
-import type { AuthorizerSpec } from './authorization-configuration.js';
-import { webhookSettingsFromFlags } from './webhook-authorizer-config.js';
 
 export class WebhookAuthorizers {
   readonly #client = new WebhookClient(yieldToEventLoop);
@@ -27,13 +25,8 @@ export class WebhookAuthorizers {
     return [this.#metrics.registry];
   }
 
-  /** Falls back to `flags` if the authorizer does not come from a configuration file. */
-  async open(
-    { webhook }: AuthorizerSpec,
-    flags: AuthorizationConfig['webhook'],
-  ): Promise<WebhookAuthorizer> {
+  open(settings: WebhookSettings): WebhookAuthorizer {
     const { clock, signal } = this.#deps;
-    const settings = webhook ?? (await webhookSettingsFromFlags(flags));
     const deps = { client: this.#client, clock, metrics: this.#metrics, signal };
     return new WebhookAuthorizer(settings, deps);
   }

@@ -1,6 +1,8 @@
 // Reads the token, CA and certificate files that flags name. An invalid file causes a UsageError.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
 import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.js';
 import {
@@ -66,15 +68,20 @@ export async function readCredentials(config: Config): Promise<MutableCredential
 }
 
 /** @throws UsageError if a file is invalid or the key does not match. */
-export async function readKeyPair({ certificate, key }: KeyPairFiles): Promise<KeyPair> {
-  const pem = await readFlagFile(certificate.flag, certificate.path, checkCertificate);
-  return readFlagFile(key.flag, key.path, (text) => parseKeyPair([pem, text]));
+export async function readKeyPair(
+  { certificate, key }: KeyPairFiles,
+  read?: ReadText,
+): Promise<KeyPair> {
+  const pem = await readFlagFile(certificate.flag, certificate.path, checkCertificate, read);
+  return readFlagFile(key.flag, key.path, (text) => parseKeyPair([pem, text]), read);
 }
 
 /** Throws if the key does not match, which happens while only one file has been replaced. */
 export function parseKeyPair([certificate = '', key = '']: readonly string[]): KeyPair {
   if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
     throw new Error('the private key does not match the certificate');
+  // OpenSSL also rejects a weak key, which must not replace one that works.
+  createSecureContext({ cert: certificate, key, ca: [] });
   return { certificate, key };
 }
 

@@ -1,44 +1,62 @@
-// Reports when the server's own certificates expire. It is computed for each scrape.
-import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+// Reports when the certificates that the server uses expire. It is computed for each scrape.
+import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.js';
 import type { Pki } from '../../../apiserver/pki/pki.js';
 import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.js';
-import type { Config } from '../../flags/config.js';
-import type { Credentials } from './credential-files.js';
+import type { ServerContext } from '../server-context.js';
+
+type Pem = string | Uint8Array;
+
+/** Returns the certificate and the CA bundle that each kind of connection uses now, by its name. */
+export type CertificateSource = () => Readonly<Record<string, CertificatesInUse>>;
+
+export interface CertificatesInUse {
+  readonly certificate?: Pem | undefined;
+  readonly ca?: Pem | undefined;
+}
 
 export function certificateExpirationMetric(
-  { store, etcd }: Config,
-  credentials: Credentials,
+  {
+    credentials,
+    certificateSources = [],
+  }: Pick<ServerContext, 'credentials' | 'certificateSources'>,
   pki: Pki,
 ): MetricFamily {
-  const expirations = {
-    ca: expirationOf(pki.authority),
-    serving: expirationOf((credentials.serving ?? pki.serving).certificate),
-    admin: expirationOf(pki.admin.certificate),
-    'kubelet-client': expirationOf(credentials.kubeletClient?.certificate),
-    'proxy-client': expirationOf(credentials.proxyClient?.certificate),
-    peer: expirationOfFile(store.peers.tls.certificate),
-    'etcd-serving': expirationOfFile(store.clients.tls.certificate),
-    'etcd-client': expirationOfFile(etcd?.clientFiles?.certificate),
+  const own: ReturnType<CertificateSource> = {
+    ca: { certificate: pki.authority },
+    serving: { certificate: (credentials.serving ?? pki.serving).certificate },
+    admin: { certificate: pki.admin.certificate },
+    client: { ca: credentials.clientAuthorities[0] },
+    requestheader: { ca: credentials.proxyAuthorities[0] },
+    'kubelet-client': {
+      certificate: credentials.kubeletClient?.certificate,
+      ca: credentials.kubeletCa,
+    },
+    'proxy-client': { certificate: credentials.proxyClient?.certificate },
   };
+  const inUse = [own, ...certificateSources.map((source) => source())];
+  const expirations = inUse
+    .flatMap((byName) => Object.entries(byName))
+    .flatMap(([name, { certificate, ca }]) => [
+      { name, value: expirationsOf(certificate)[0] },
+      // During a rotation, a bundle also holds the old CA, whose expiry is harmless.
+      { name: `${name}-ca`, value: expirationsOf(ca).sort((a, b) => b - a)[0] },
+    ]);
   return metric(
     'gauge',
     'frontdesk_certificate_expiration_timestamp_seconds',
-    'Unix time at which a certificate of this server expires.',
-    Object.entries(expirations).flatMap(([certificate, value]) =>
-      value === undefined ? [] : [{ labels: { certificate }, value }],
+    'Unix time at which a certificate that this server uses expires. For a CA bundle, it is the last expiry.',
+    expirations.flatMap(({ name, value }) =>
+      value === undefined ? [] : [{ labels: { certificate: name }, value }],
     ),
   );
 }
 
-const expirationOf = (pem: string | undefined): number | undefined =>
-  pem === undefined ? undefined : Date.parse(new X509Certificate(pem).validTo) / 1000;
-
-function expirationOfFile(path: string | undefined): number | undefined {
+function expirationsOf(pem: Pem = ''): number[] {
   try {
-    return expirationOf(path && readFileSync(path, 'utf8'));
+    const text = typeof pem === 'string' ? pem : Buffer.from(pem).toString();
+    return parsePemCertificates(text).map(({ validTo }) => Date.parse(validTo) / 1000);
   } catch {
-    // A file that is being replaced must not fail the scrape.
-    return undefined;
+    // An invalid certificate in a webhook's kubeconfig must not fail the scrape.
+    return [];
   }
 }

@@ -1,11 +1,10 @@
 // Loads or generates the PEM material for the store's TLS listeners. An invalid file causes a
 // UsageError that names its flag.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
+import { isUnspecified, machineSans } from '../../../apiserver/pki/serving-sans.js';
 import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/self-signed.js';
 import { UsageError } from '../../flags/config.js';
 import type { TlsFiles } from '../../flags/member-config.js';
@@ -108,9 +107,7 @@ function hostsOf(listenUrls: readonly string[]): string[] {
     .filter((url) => !isSocketFile(url))
     .map((url) => hostAndPort(url).host)
     .filter((host) => !isUnspecified(host));
-  const machine = hostname();
-  const machineNames = /^[A-Za-z0-9.-]+$/.test(machine) ? [machine.toLowerCase()] : [];
-  return [...new Set([...listenHosts, 'localhost', '127.0.0.1', '::1', ...machineNames])];
+  return [...new Set([...listenHosts, 'localhost', '127.0.0.1', '::1', ...machineSans()])];
 }
 
 /** Converts the material to the format of the store's listeners. */

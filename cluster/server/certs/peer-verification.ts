@@ -1,12 +1,13 @@
 // Implements etcd's additional certificate checks: the CRL and the allowed names. The CRL is
 // reloaded when its file changes, so revocation needs no restart.
 import type { X509Certificate } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { mastersGroup } from '../../../apiserver/apimachinery/user-info.js';
 import { normalizeSerial, revokedSerials } from '../../../apiserver/pki/crl.js';
 import { subjectNames, type SubjectNames } from '../../../apiserver/pki/subject-names.js';
 import type { TlsLimits } from '../../flags/member-config.js';
+import { readInputFile } from '../../../runtime/files/read-input.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
 import { withUsageError } from '../../../runtime/options/flag-parser.js';
 
@@ -69,7 +70,7 @@ function createCrlCheck(path: string, flag: string): CertificateCheck {
     const { mtimeMs, size, ino } = statSync(path);
     const fingerprint = [mtimeMs, size, ino].join();
     if (fingerprint === loadedFingerprint) return;
-    serials = revokedSerials(readFileSync(path));
+    serials = revokedSerials(readInputFile(path));
     loadedFingerprint = fingerprint;
   };
   withUsageError(`--${flag}`, reloadIfChanged);

@@ -2,10 +2,10 @@
 // files, and open ones are not affected.
 import { stat } from 'node:fs/promises';
 import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
-import { readFiles, watchFiles, type FileWatchOptions } from '../file-watcher.js';
+import { readFiles, watchFiles, type ReloadDeps } from '../file-watcher.js';
 import { readListenerTls, tlsMaterial, type TlsRequest } from './listener-tls.js';
 
-export type TlsReloadDeps = Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'>;
+export type TlsReloadDeps = ReloadDeps;
 
 /**
  * Calls `load` now and whenever one of the request's files changes. Returns a getter for its latest
@@ -49,5 +49,9 @@ export async function openClientListenerTls(
     const material = await readListenerTls(request);
     return material && tlsMaterial(material);
   });
-  return latest && { ...latest(), latest };
+  if (latest === undefined) return undefined;
+  deps.certificateSources?.push(() => ({
+    'etcd-serving': { certificate: latest().cert, ca: latest().trustedCa },
+  }));
+  return { ...latest(), latest };
 }

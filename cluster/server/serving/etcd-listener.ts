@@ -47,7 +47,7 @@ export async function serveEtcdClients(
     });
   if (usesServerPki && urls.some(isSecure)) return serveWithCaReload(open, context, pki, caBundle);
   const tlsRequest = { files: clients.tls, listenUrls: urls, directory: undefined };
-  const reloadDeps = { clock, log, signal: lifetime.signal };
+  const reloadDeps = { ...context, signal: lifetime.signal };
   const server = await open(
     usesServerPki
       ? undefined

@@ -87,7 +87,7 @@ export async function serveApi(
     deps,
     rest: new RestHandler(deps),
     metrics,
-    certificateMetrics: () => [certificateExpirationMetric(config, credentials, pki)],
+    certificateMetrics: () => [certificateExpirationMetric(context, pki)],
     discloseCa: (request) => discloseCa(request, config, access.authenticator, pki),
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(memory),

@@ -1,12 +1,11 @@
 // Connects to the external etcd in --etcd-servers. Several API servers may share it, and the
 // controllers run on the one that holds the leader lease.
 import { randomUUID } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import type { Config } from '../../flags/config.js';
 import type { EtcdConfig } from '../../flags/etcd-config.js';
 import { startLeaseElection } from '../../../controllers/framework/lease-leader-election.js';
-import { readKeyPair } from '../certs/credential-files.js';
+import { watchEtcdClientTls } from '../certs/etcd-client-tls.js';
 import { findEtcdOutage } from './suspend-watches.js';
 import type { OpenStore, OpenStoreDeps } from './types.js';
 import {
@@ -26,10 +25,13 @@ const resignTimeoutMs = 500;
 export async function openEtcdStore(
   { keyRoot }: Config,
   etcd: EtcdConfig,
-  { clock, signal, log }: Pick<OpenStoreDeps, 'clock' | 'signal' | 'log'>,
+  deps: Pick<OpenStoreDeps, 'clock' | 'signal' | 'log' | 'lifetime' | 'certificateSources'>,
 ): Promise<OpenStore> {
+  const { clock, signal, log, lifetime } = deps;
+  const tls = await watchEtcdClientTls(etcd, { ...deps, signal: lifetime.signal });
   const options = {
-    ...(await clientOptions(etcd)),
+    endpoints: etcd.endpoints,
+    ...(tls && { tls }),
     prefix: `${keyRoot}/`,
     clock,
     ...(signal && { signal }),
@@ -103,17 +105,3 @@ async function connectWithRetry(
 
 const isUnreachable = (error: unknown): boolean =>
   error instanceof StoreError && error.code === 'stopped';
-
-async function clientOptions(etcd: EtcdConfig): Promise<EtcdClientOptions> {
-  const { endpoints, caFile, clientFiles } = etcd;
-  if (caFile === undefined && clientFiles === undefined) return { endpoints };
-  const pair =
-    clientFiles &&
-    (await readKeyPair({
-      certificate: { flag: 'etcd-certfile', path: clientFiles.certificate },
-      key: { flag: 'etcd-keyfile', path: clientFiles.key },
-    }));
-  const clientKeyPair = pair && { cert: Buffer.from(pair.certificate), key: Buffer.from(pair.key) };
-  const ca = caFile === undefined ? {} : { ca: await readFile(caFile) };
-  return { endpoints, tls: { ...ca, ...clientKeyPair } };
-}

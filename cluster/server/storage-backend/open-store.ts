@@ -25,6 +25,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     clock,
     log,
     signal: deps.lifetime.signal,
+    certificateSources: deps.certificateSources,
   });
   const opening = openMember({
     ...memberOptions(config.store, dataDir),

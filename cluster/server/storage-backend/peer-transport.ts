@@ -34,6 +34,9 @@ export async function openTransport(
   const latest = await watchTlsFiles(request, deps, () => readPeerTls(request));
   const options = { listenUrls, advertiseUrls, clock: deps.clock, electionMs };
   if (latest === undefined) return openPeers(options);
+  deps.certificateSources?.push(() => ({
+    peer: { certificate: latest().incoming.cert, ca: latest().incoming.trustedCa },
+  }));
   return openPeers({
     ...options,
     listenTls: { ...latest().incoming, latest: () => latest().incoming },

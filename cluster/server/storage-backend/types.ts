@@ -1,5 +1,6 @@
 // Types shared by the embedded and external storage backends.
 import type { Leadership } from '../../../controllers/framework/leader-election.js';
+import type { ReloadDeps } from '../file-watcher.js';
 import type { Log } from '../logger.js';
 import type { ServerHost } from '../server-host.js';
 import type { Clock } from '../../../runtime/time/clock.js';
@@ -61,7 +62,7 @@ export class MemberRemovedError extends Error {
   }
 }
 
-export interface OpenStoreDeps {
+export interface OpenStoreDeps extends Pick<ReloadDeps, 'certificateSources'> {
   readonly host: Pick<ServerHost, 'openTransport' | 'storage'>;
   readonly clock: Clock;
   readonly random: () => number;

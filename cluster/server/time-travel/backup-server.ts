@@ -149,6 +149,6 @@ async function createContext(
     host: nodeHost,
     encryption: await openEncryption(config, { clock, log, signal }),
     credentials: await readCredentials(config),
-    admissionSetup: await loadAdmissionSetup(config),
+    admissionSetup: await loadAdmissionSetup(config, { clock, log, signal }),
   };
 }

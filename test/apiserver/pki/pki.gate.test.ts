@@ -231,6 +231,10 @@ describe('the SANs of a serving certificate', () => {
     ]);
   });
 
+  it('include a host name with an underscore', () => {
+    expect(servingSans('127.0.0.1', [], 'Shop_web_1')).toContain('shop_web_1');
+  });
+
   it('include all local addresses when the server binds to 0.0.0.0', () => {
     const hosts = servingSans('0.0.0.0', [], 'x', () => ['192.0.2.7', '2001:db8::7']);
     expect(hosts.slice(-2)).toEqual(['192.0.2.7', '2001:db8::7']);

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readSettingsText } from '../../../apiserver/apimachinery/settings-text.js';
 import { loadAdmissionKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
 import { start } from '../../support/servers/cluster-in-process.js';
 import { startWebhook } from '../../support/mock-servers/webhook-server.js';
@@ -31,8 +32,11 @@ it.each([
   ['example.com:443', '*'],
 ])('%s gets the credentials of the user %s', async (target, name) => {
   const names = ['a.default.svc:8443', 'a.default.svc', '*.default.svc', '*.example.com', '*'];
-  const getCredentials = await loadAdmissionKubeconfig(kubeconfigOf(...names));
-  expect(getCredentials(target)).toMatchObject({
+  const { credentialsFor } = await loadAdmissionKubeconfig(
+    kubeconfigOf(...names),
+    readSettingsText,
+  );
+  expect(credentialsFor(target)).toMatchObject({
     headers: { Authorization: `Bearer for ${name}` },
   });
 });

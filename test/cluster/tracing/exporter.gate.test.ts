@@ -3,6 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { onTestFinished } from '../../support/cleanup.js';
+import { startForwardProxy } from '../../support/network/forward-proxy.js';
 import { ApiClient } from '../../support/clients/api-client.js';
 import { configMap } from '../../support/objects/objects.js';
 import { configmaps } from '../../support/servers/running-server.js';
@@ -87,6 +89,16 @@ describe('a request with a sampled traceparent', () => {
     }
     expect(spans).toHaveLength(1 + steps.length);
   });
+});
+
+it('reaches a collector on loopback directly, whatever the proxy variables say', async () => {
+  const proxy = await startForwardProxy();
+  const before = process.env;
+  process.env = { ...before, https_proxy: proxy.url, no_proxy: '', NO_PROXY: '' };
+  onTestFinished(() => (process.env = before));
+  const spans = await spansOf('samplingRatePerMillion: 1000000', (api) => api.get(configmaps));
+  expect(spans.length).toBeGreaterThan(0);
+  expect(proxy.requests).toEqual([]);
 });
 
 it('samples by rate, and links to the trace of a non-administrator instead of continuing it', async () => {

@@ -3,14 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { readCredentials } from '../../../apiserver/kubeconfig/connection.js';
+import { readKubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
 import { Command } from '../../../checkers/command.js';
 import { startCluster } from '../../../cluster/index.js';
 import {
   maxInputBytes,
+  maxSettingsBytes,
   readInputFile,
   readInputStream,
 } from '../../../runtime/files/read-input.js';
 import { useCli } from '../../cli/in-process.js';
+import { TestServer } from '../../support/servers/running-server.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-input-'));
 afterAll(() => {
@@ -26,6 +30,29 @@ function sparseFile(name, size) {
 
 const tooLarge = sparseFile('dump.json', maxInputBytes + 1);
 const refusal = `${tooLarge} is larger than 128 MiB`;
+
+describe('a kubeconfig or a configuration file', () => {
+  const path = sparseFile('settings', maxSettingsBytes + 1);
+  const message = `${path} is larger than 16 MiB`;
+
+  it.each([
+    'token-auth-file',
+    'client-ca-file',
+    'audit-policy-file',
+    'authentication-config',
+    'authorization-config',
+    'admission-control-config-file',
+    'encryption-provider-config',
+    'authentication-token-webhook-config-file',
+  ])('is refused above 16 MiB in --%s', async (flag) => {
+    await expect(TestServer.start([`--${flag}=${path}`])).rejects.toThrow(message);
+  });
+
+  it('is refused above 16 MiB by a client', async () => {
+    await expect(readKubeconfig(path)).rejects.toThrow(message);
+    await expect(readCredentials({ tokenFile: path })).rejects.toThrow(message);
+  });
+});
 
 describe('readInputFile', () => {
   it.each([0, maxInputBytes])('reads a file of %i bytes', (size) => {

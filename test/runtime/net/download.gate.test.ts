@@ -109,7 +109,7 @@ describe('download with a proxy', () => {
     const { port } = await startBackend(serverOf(root, ['files.test']));
     process.env.HTTPS_PROXY = proxy.url;
     await expect(download(`https://files.test:${port}`)).rejects.toMatchObject({
-      code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+      code: 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
     });
     expect(proxy.requests).toMatchObject([{ method: 'CONNECT', target: `files.test:${port}` }]);
   });

@@ -115,7 +115,8 @@ export class TestServer {
     this.admin.destroy();
     this.anonymous.destroy();
     await this.server.stop();
-    await rm(this.folder, { recursive: true, force: true });
+    // After a reload of certificates, the server may still be writing its kubeconfig.
+    await rm(this.folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 

@@ -25,7 +25,7 @@ import { admissionForbidden } from '../../plugin-helpers.js';
 export interface ImagePolicyDeps {
   readonly client: WebhookClient;
   readonly clock: Clock;
-  readonly endpoint: WebhookEndpoint;
+  readonly endpoint: () => WebhookEndpoint;
 }
 
 interface ImageReviewResult {
@@ -62,7 +62,7 @@ export function imagePolicyWebhook(
       timeoutMs,
       initialDelayMs: retryBackoffMs,
     };
-    const result = parseReviewResult(await callWithRetry(client, endpoint, body, retryOptions));
+    const result = parseReviewResult(await callWithRetry(client, endpoint(), body, retryOptions));
     const bytes = result.reason.length + JSON.stringify(result.annotations).length;
     cache.add(body, result, result.isAllowed ? allowTtlMs : denyTtlMs, bytes);
     return result;

@@ -29,7 +29,7 @@ export interface OptionalPluginDeps extends PluginDeps {
   readonly client: () => LocalClient;
   readonly webhooks: WebhookClient;
   /** The backend of ImagePolicyWebhook, or undefined if none is configured. */
-  readonly imagePolicy: WebhookEndpoint | undefined;
+  readonly imagePolicy: (() => WebhookEndpoint) | undefined;
 }
 
 type PluginFactory = (

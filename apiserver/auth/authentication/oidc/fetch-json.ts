@@ -1,8 +1,10 @@
 // Fetches a JSON document from an OIDC issuer over HTTPS, with a timeout and a size limit.
-import { request, type Agent } from 'node:https';
+import { request } from 'node:https';
+import type { ConnectionOptions } from 'node:tls';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { withAnySignal } from '../../../../runtime/concurrency/any-signal.js';
+import { connectTlsTo } from '../../../../runtime/net/proxy.js';
 
 const maxBytes = 512 * 1024;
 const timeoutMs = 10_000;
@@ -13,24 +15,24 @@ const requestHeaders = { Accept: 'application/json', 'User-Agent': 'frontdesk' }
 /** @throws Error if the request fails or does not complete within `ms`. */
 export const fetchJson = (
   url: string,
-  agent: Agent,
+  tls: ConnectionOptions,
   shutdownSignal: AbortSignal,
   ms = timeoutMs,
 ): Promise<JsonObject> =>
   // AbortSignal.any is avoided: on Node.js 20, a timeout signal that only it references is garbage
   // collected.
   withAnySignal([shutdownSignal, AbortSignal.timeout(ms)], (signal) =>
-    fetchWithRedirects(url, agent, signal),
+    fetchWithRedirects(url, tls, signal),
   );
 
 async function fetchWithRedirects(
   url: string,
-  agent: Agent,
+  tls: ConnectionOptions,
   signal: AbortSignal,
 ): Promise<JsonObject> {
   let currentUrl = url;
   for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-    const { code, location, text } = await httpsGet(currentUrl, agent, signal);
+    const { code, location, text } = await httpsGet(currentUrl, tls, signal);
     if (code >= 300 && code < 400 && location !== undefined) {
       currentUrl = new URL(location, currentUrl).href;
       continue;
@@ -49,14 +51,21 @@ interface HttpResponse {
   readonly text: string;
 }
 
-function httpsGet(url: string, agent: Agent, signal: AbortSignal): Promise<HttpResponse> {
+async function httpsGet(
+  url: string,
+  tls: ConnectionOptions,
+  signal: AbortSignal,
+): Promise<HttpResponse> {
+  const target = new URL(url);
+  // Keys that are fetched without TLS could be replaced in transit.
+  if (target.protocol !== 'https:') throw new Error(`Get ${JSON.stringify(url)}: expected https`);
+  const connection = await connectTlsTo(target, tls, signal);
   return new Promise((resolve, reject) => {
     const fail = (error: Error): void => {
       reject(new Error(`Get ${JSON.stringify(url)}: ${error.message}`, { cause: error }));
     };
-    // This throws for any scheme but HTTPS, because keys fetched without TLS could be replaced in
-    // transit.
-    const outgoing = request(url, { agent, signal, headers: requestHeaders });
+    const headers = { ...requestHeaders, Host: target.host };
+    const outgoing = request(url, { createConnection: () => connection, signal, headers });
     outgoing.once('error', fail);
     // No other event is emitted for a 101 response.
     outgoing.once('upgrade', (_response, socket) => {
@@ -73,8 +82,12 @@ function httpsGet(url: string, agent: Agent, signal: AbortSignal): Promise<HttpR
       });
       response.once('error', fail);
       response.once('end', () => {
-        const { statusCode: code = 0, headers } = response;
-        resolve({ code, location: headers.location, text: Buffer.concat(chunks).toString() });
+        const { statusCode: code = 0 } = response;
+        resolve({
+          code,
+          location: response.headers.location,
+          text: Buffer.concat(chunks).toString(),
+        });
       });
     });
     outgoing.end();

@@ -1,7 +1,6 @@
 // Caches an issuer's signing keys (OpenID Connect Discovery 1.0, RFC 7517). Discovery is retried
 // until it succeeds. The JWKS is refreshed periodically, and also when no cached key verifies a
 // token. The second kind of refresh is rate-limited, because any client can forge such a token.
-import { Agent } from 'node:https';
 import type { JWTVerifyGetKey } from 'jose';
 import { stringifyJson } from '../../../apimachinery/json/json.js';
 import { loadJose } from '../../../../runtime/process/jose.js';
@@ -20,6 +19,8 @@ const maxKeysTried = 16;
 export interface JwksCacheDeps {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** Returns the current contents of a CA file, which replace the issuer's own bundle. */
+  readonly caBundle?: (() => string) | undefined;
   /** Called when discovery or a JWKS request fails. */
   readonly onError: (issuer: string, error: unknown) => void;
 }
@@ -27,7 +28,6 @@ export interface JwksCacheDeps {
 export class JwksCache {
   readonly #issuer: IssuerConfig;
   readonly #deps: JwksCacheDeps;
-  readonly #agent: Agent;
   #jwksUrl = '';
   #keys: JWTVerifyGetKey | undefined;
   #fetchedAtMs = -Infinity;
@@ -36,10 +36,6 @@ export class JwksCache {
   constructor(issuer: IssuerConfig, deps: JwksCacheDeps) {
     this.#issuer = issuer;
     this.#deps = deps;
-    this.#agent = new Agent(clientTlsOptions({ ca: issuer.caBundle }));
-    deps.signal.addEventListener('abort', () => {
-      this.#agent.destroy();
-    });
   }
 
   get hasKeys(): boolean {
@@ -145,7 +141,8 @@ export class JwksCache {
   }
 
   #fetch(url: string): Promise<JsonObject> {
-    return fetchJson(url, this.#agent, this.#deps.signal);
+    const ca = this.#deps.caBundle?.() ?? this.#issuer.caBundle;
+    return fetchJson(url, clientTlsOptions({ ca }), this.#deps.signal);
   }
 }
 

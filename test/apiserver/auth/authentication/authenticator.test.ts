@@ -27,6 +27,7 @@ function open(status = {}) {
     [
       new WebhookTokenAuthenticator({
         client,
+        endpoint: () => ({}),
         version: 'v1',
         audiences,
         cacheTtlMs: 1000,

@@ -257,13 +257,13 @@ it('rejects token reviews beyond the queue limit while the webhook hangs', async
   const { port } = silent.address() as AddressInfo;
   const end = new AbortController();
   const authenticator = new WebhookTokenAuthenticator({
-    endpoint: {
+    endpoint: () => ({
       url: `https://127.0.0.1:${port}`,
       address: { host: '127.0.0.1', port },
       names: ['127.0.0.1'],
       caBundle: undefined,
       skipsVerification: true,
-    },
+    }),
     client: new WebhookClient(yieldToEventLoop),
     version: 'v1',
     audiences: ['api'],

@@ -12,6 +12,7 @@ function open(respond) {
   }
   const webhook = new WebhookTokenAuthenticator({
     client: { call },
+    endpoint: () => ({}),
     version: 'v1beta1',
     audiences: ['api'],
     cacheTtlMs: 1000,

@@ -251,7 +251,7 @@ describe('ImagePolicyWebhook', () => {
       plugin: open(
         'ImagePolicyWebhook',
         { imagePolicy },
-        { clock, webhooks: { call }, imagePolicy: {} },
+        { clock, webhooks: { call }, imagePolicy: () => ({}) },
       ),
     };
   }
@@ -304,7 +304,7 @@ it.each(
   Object.keys(optionalPlugins).filter((name) => !['AlwaysDeny', 'EventRateLimit'].includes(name)),
 )('%s has its name, and by default leaves plain objects alone', async (name) => {
   const webhooks = { call: async () => ({ status: { allowed: true } }) };
-  const plugin = open(name, undefined, { imagePolicy: {}, webhooks });
+  const plugin = open(name, undefined, { imagePolicy: () => ({}), webhooks });
   expect(plugin.name).toBe(name);
   for (const [line, fields] of [
     ['CREATE pods', { object: { spec: { volumes: [{}] } } }],
@@ -349,7 +349,7 @@ it.each([
 
 describe('the backend of ImagePolicyWebhook', () => {
   const openWith = (call, imagePolicy) =>
-    open('ImagePolicyWebhook', { imagePolicy }, { webhooks: { call }, imagePolicy: {} });
+    open('ImagePolicyWebhook', { imagePolicy }, { webhooks: { call }, imagePolicy: () => ({}) });
 
   it.each([
     [

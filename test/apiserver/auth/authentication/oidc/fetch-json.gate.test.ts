@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { Agent, createServer } from 'node:https';
+import { createServer } from 'node:https';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -15,8 +15,8 @@ it('times out on an unresponsive issuer even if garbage collection runs meanwhil
   const collect = runInNewContext('gc') as () => void;
   const issuer = await TestIssuer.start();
   issuer.isSilent = true;
-  const agent = new Agent({ ca: issuer.authority });
-  const fetching = fetchJson(issuer.url, agent, new AbortController().signal, 500);
+  const tls = { ca: issuer.authority };
+  const fetching = fetchJson(issuer.url, tls, new AbortController().signal, 500);
   const finished = new AbortController();
   const rejection = expect(fetching).rejects.toThrow('aborted');
   void rejection.finally(() => {
@@ -37,11 +37,11 @@ it('sends a User-Agent and follows up to ten redirects', async () => {
     response.end(JSON.stringify({ agent: headers['user-agent'] }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const agent = new Agent({ ca: root.certificate });
+  const tls = { ca: root.certificate };
   const fetchAfter = (redirects) =>
     fetchJson(
       `https://127.0.0.1:${server.address().port}/${redirects}`,
-      agent,
+      tls,
       new AbortController().signal,
     );
   expect(await fetchAfter(10)).toEqual({ agent: 'frontdesk' });
@@ -59,8 +59,8 @@ it.each([
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close());
   const url = `https://127.0.0.1:${server.address().port}`;
-  const agent = new Agent({ ca: root.certificate });
-  await expect(fetchJson(url, agent, new AbortController().signal)).rejects.toThrow(message);
+  const tls = { ca: root.certificate };
+  await expect(fetchJson(url, tls, new AbortController().signal)).rejects.toThrow(message);
 });
 
 it.each([
@@ -79,7 +79,7 @@ it.each([
   onTestFinished(() => server.close());
   const result = await fetchJson(
     `https://127.0.0.1:${server.address().port}`,
-    new Agent({ ca: root.certificate }),
+    { ca: root.certificate },
     new AbortController().signal,
   ).catch(({ message }) => message);
   expect(result).toEqual(

@@ -1,0 +1,30 @@
+// Loads and reloads the kubeconfig of a webhook, with the files that it names.
+import { endpointFromKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
+import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.js';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
+import type { CertificatesInUse } from './expiration-metric.js';
+
+interface WebhookKubeconfig {
+  readonly flag: string;
+  readonly path: string;
+  /** The name of its certificates in the metric of their expiry. */
+  readonly name: string;
+}
+
+/** Returns a getter for the endpoint in use. Rejects if a file is unreadable or invalid. */
+export async function watchWebhookEndpoint(
+  { flag, path, name }: WebhookKubeconfig,
+  deps: ReloadDeps,
+): Promise<() => WebhookEndpoint> {
+  const latest = await loadAndWatch(
+    { flag, load: (read) => endpointFromKubeconfig(path, read) },
+    deps,
+  );
+  deps.certificateSources?.push(() => ({ [name]: certificatesOf(latest()) }));
+  return latest;
+}
+
+export const certificatesOf = (endpoint: Partial<WebhookEndpoint>): CertificatesInUse => ({
+  certificate: endpoint.clientCertificate?.certificate,
+  ca: endpoint.caBundle,
+});
