@@ -220,11 +220,12 @@ are hidden.`,
   log: { examples: [['Show the last five changes.', 'frontdesk log deployment/web --limit 5']] },
   blame: { examples: [['Find out who set the replicas.', 'frontdesk blame deployment/web']] },
   snapshot: {
+    details:
+      "`snapshot key` prints a recovery key once. Later snapshots carry the server's keys, sealed to it.\n" +
+      '`snapshot restore` writes only the store, as etcdutl does. To bring back a server, use `frontdesk recover`.',
     examples: [
-      [
-        'Save a snapshot.',
-        'frontdesk snapshot save backup.db --kubeconfig frontdesk-data/kubeconfig',
-      ],
+      ['Create the recovery key.', 'frontdesk snapshot key >> recovery.key'],
+      ['Save a snapshot.', 'frontdesk snapshot save backup.db'],
       [
         'Save one through the etcd API.',
         'frontdesk snapshot save backup.db --endpoints 127.0.0.1:2379',
@@ -252,6 +253,10 @@ are hidden.`,
         'frontdesk recover --data-dir frontdesk-data',
       ],
       ['Go back to a snapshot.', 'frontdesk recover --data-dir frontdesk-data --from backup.db'],
+      [
+        'Bring the cluster back on a new machine.',
+        'frontdesk recover --data-dir new-data --from backup.db --recovery-key recovery.key',
+      ],
     ],
   },
   open: { examples: [['Browse a snapshot with kubectl.', 'frontdesk open backup.db']] },

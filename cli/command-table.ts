@@ -82,8 +82,8 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   snapshot: {
     group: 'Learn how state is stored',
-    usage: 'save|status|restore FILE [FLAGS]',
-    summary: 'Save, inspect or restore a snapshot of the store.',
+    usage: 'save|status|restore FILE | key [FLAGS]',
+    summary: 'Save, inspect or restore a snapshot, or create a recovery key.',
     help: helpOf('snapshot'),
     load: async () => (await import('./commands/snapshot.js')).snapshot,
     flags: async () => (await import('./commands/snapshot-flags.js')).snapshotFlags,
@@ -100,7 +100,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   recover: {
     group: 'Run a server',
-    usage: '[--data-dir DIR] [--from SNAPSHOT] [--force]',
+    usage: '[--data-dir DIR] [--from SNAPSHOT] [--recovery-key FILE] [--force]',
     summary: 'Make a stopped server a new cluster, from its own data or a snapshot.',
     help: helpOf('recover'),
     load: async () => (await import('./commands/recover.js')).recover,

@@ -335,7 +335,7 @@ async function metricsPage() {
     'These metrics are served at `/metrics` on `--listen-metrics-urls` and `--listen-client-urls`.',
     listMetrics(store, (name) => !api.has(name)),
     '## Both',
-    'These metrics are served on all of those ports. The `frontdesk_snapshot_*` metrics need `--snapshot-interval`.',
+    'These metrics are served on all of those ports. The `frontdesk_snapshot_*` metrics need scheduled snapshots.',
     listMetrics(api, (name) => store.has(name)),
   ].join('\n\n');
 }

@@ -46,6 +46,8 @@ export interface ClusterStatus {
   /** The number of voters that may fail in addition, without ending the quorum. */
   readonly failureTolerance: number;
   readonly server: RespondingServer;
+  /** The API server adds this. It is null if the cluster has no recovery key. */
+  readonly recoveryKeyId?: string | null;
 }
 
 export interface JoinRequest {

@@ -22,7 +22,9 @@ export {
 } from './replace-member-dir.js';
 export { BackupDamagedError, BackupRejectedError } from './backup/errors.js';
 export type { RestoreResult, RestoreOptions } from './backup/restore.js';
-export type { RecoverResult } from './recovery/recover.js';
+export type { RecoverResult, RecoveryPlan, RecoverySource } from './recovery/recover.js';
+export type { ValueFacts } from './recovery/summarize-values.js';
+export type { SealedKeys } from './backup/sealed-keys.js';
 export { mayBeSnapshot, partSuffix, saveSnapshot, saveStream } from './backup/save.js';
 export * from './backup/schedule.js';
 export type { BackupStatus } from './backup/status.js';
@@ -43,4 +45,13 @@ export * from './lazy-imports.js';
 export type { PeerTls } from './consensus/peers/peers.js';
 export type { Transport } from './consensus/transport.js';
 export { WalCorruptionError } from './consensus/wal/frame.js';
-export { olderReleaseAdvice, staleSnapshotWarning } from './recovery-advice.js';
+export {
+  isStaleSnapshotWarning,
+  olderReleaseAdvice,
+  staleSnapshotWarning,
+} from './recovery-advice.js';
+export {
+  maySetRecoveryKey,
+  recoveryKeyRecordKey,
+  type RecoveryKeyTxn,
+} from './recovery-key-guard.js';

@@ -18,10 +18,16 @@ export const failedRepairAdvice =
   'Start a member with an intact database, and then start this one again. ' +
   `If there is none, ${restoreSnapshot}. ${guide}`;
 
-/** After the loss of a quorum, a survivor's snapshot may be the best one, so this is not an error. */
+/** Clients recognize the Warning header of every release by these words, so they must not change. */
+const staleSnapshotPrefix = 'no quorum has confirmed that this member is up to date';
+
+/** After the loss of a quorum, a survivor's snapshot may be the best one, so the server sends it. */
 export const staleSnapshotWarning = (reason: string): string =>
-  `no quorum has confirmed that this member is up to date (${reason}), so the snapshot may lack ` +
+  `${staleSnapshotPrefix} (${reason}), so the snapshot may lack ` +
   'acknowledged writes. If other members have a quorum, take the snapshot from one of them';
+
+export const isStaleSnapshotWarning = (text: string): boolean =>
+  text.startsWith(staleSnapshotPrefix);
 
 const rebuildAdvice =
   `${replaceMember}. Otherwise, stop the member, move the file aside and start it again. ` +

@@ -62,12 +62,13 @@ export async function replaceMemberDir<T>(
   populate: (staging: string) => Promise<T>,
 ): Promise<Replacement<T>> {
   finishReplacement(dataDir);
+  rejectOtherDisk(dataDir);
   const staging = chooseStagingPath(dataDir, clock.now());
   const result = await fillStaging(staging, populate);
   const member = join(dataDir, 'member');
   const replacedPath = fs.existsSync(member) ? replacedPathOf(staging) : undefined;
   if (replacedPath !== undefined) {
-    fs.renameSync(member, replacedPath);
+    moveAside(member, replacedPath, staging);
     syncPath(dataDir);
   }
   fs.renameSync(staging, member);
@@ -78,6 +79,36 @@ export async function replaceMemberDir<T>(
   ignoreInGit(dataDir, writtenNames.store);
   return { result, replacedPath };
 }
+
+/** The new data is staged in the data directory, so it would leave a disk that holds the old data. */
+function rejectOtherDisk(dataDir: string): void {
+  const { dev } = fs.statSync(dataDir);
+  for (const name of ['member', 'member/wal', 'member/snap', 'member/snap/db']) {
+    const path = join(dataDir, name);
+    const stats = fs.lstatSync(path, { throwIfNoEntry: false });
+    if (stats?.isSymbolicLink()) throw otherDiskError(dataDir, `${path} is a symbolic link`);
+    // On an overlay file system, a file reports the device of its layer.
+    if (stats?.isDirectory() && stats.dev !== dev)
+      throw otherDiskError(dataDir, `${path} is a mount point`);
+  }
+}
+
+/** Only the rename shows a bind mount from the same file system. */
+function moveAside(member: string, replacedPath: string, staging: string): void {
+  try {
+    fs.renameSync(member, replacedPath);
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error && error.code === 'EBUSY')) throw error;
+    fs.rmSync(staging, { recursive: true });
+    throw otherDiskError(dirname(member), `${member} is a mount point or is in use`);
+  }
+}
+
+const otherDiskError = (dataDir: string, problem: string): DataDirError =>
+  new DataDirError(
+    `${problem}, so the new data cannot take its place. Copy the data directory to the store's disk ` +
+      `with cp -RLp ${dataDir} NEW_DIR, and use --data-dir=NEW_DIR for this command and for the server`,
+  );
 
 /** Takes step 3 of a replacement that was interrupted after step 2. The caller holds the lock. */
 export function finishReplacement(dataDir: string): void {

@@ -72,6 +72,20 @@ export function summarizeEncryptionConfig(source: string): KeySummary {
   }));
 }
 
+/** Lists the keys of a valid configuration as a stored value names them, such as `aesgcm:key1`. */
+export function listEncryptionKeys(source: string): readonly string[] {
+  return getObjects(readConfigFile(source, configuration), 'resources')
+    .flatMap((entry) => getObjects(entry, 'providers'))
+    .flatMap((provider) =>
+      cipherNames.flatMap((cipher) =>
+        getObjects(provider, cipher, 'keys').map(
+          // In a stored value, the first colon ends the name.
+          (key) => `${cipher}:${getString(key, 'name').split(':')[0]}`,
+        ),
+      ),
+    );
+}
+
 /** A value can be decrypted only by a key of the same provider, name and secret. */
 function fingerprintKeys(provider: JsonObject): string[] {
   const name = findCipherName(provider);

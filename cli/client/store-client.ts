@@ -34,11 +34,15 @@ export class StoreClient implements ClusterOperations {
   join({ id, name, peerUrls }: JoinRequest): Promise<ChangeOutcome> {
     const query = new URLSearchParams({ name, id: id.toString(16) });
     for (const url of peerUrls) query.append('peerUrl', url);
-    return this.#change('POST', query);
+    return this.#change('POST', `${membersPath}?${query.toString()}`);
   }
 
   remove(name: string): Promise<ChangeOutcome> {
-    return this.#change('DELETE', new URLSearchParams({ name }));
+    return this.#change('DELETE', `${membersPath}?${new URLSearchParams({ name }).toString()}`);
+  }
+
+  setRecoveryKey(publicKey: string, isForced: boolean): Promise<ChangeOutcome> {
+    return this.#change('POST', `/store/v1/recovery-key?publicKey=${publicKey}&force=${isForced}`);
   }
 
   /** Asks for the server's CA with its private key, but only over verified TLS. */
@@ -68,8 +72,7 @@ export class StoreClient implements ClusterOperations {
     );
   }
 
-  async #change(method: string, query: URLSearchParams): Promise<ChangeOutcome> {
-    const path = `${membersPath}?${query.toString()}`;
+  async #change(method: string, path: string): Promise<ChangeOutcome> {
     try {
       await this.#call((client) => client.send({ method, path }));
       return { result: 'done' };

@@ -51,7 +51,7 @@ function formatStatus(status: ClusterStatus): string {
   const problems = status.members.flatMap((it) =>
     describeProblems(it, status).map((problem) => printable(`${it.name}: ${problem}`)),
   );
-  return table + [...problems, formatTolerance(status)].join('\n');
+  return table + [...problems, ...describeRecoveryKey(status), formatTolerance(status)].join('\n');
 }
 
 function describeProblems(
@@ -75,6 +75,13 @@ const formatRow = (it: MemberStatus): readonly string[] => [
   it.dbSizeBytes === undefined ? '-' : formatBytes(it.dbSizeBytes),
   it.alarms.join() || '<none>',
 ];
+
+/** A server of 0.11.0 does not say. */
+function describeRecoveryKey({ recoveryKeyId }: ClusterStatus): readonly string[] {
+  if (recoveryKeyId === undefined) return [];
+  if (recoveryKeyId !== null) return [`Recovery key: ${printable(recoveryKeyId)}`];
+  return ['No recovery key: create one with frontdesk snapshot key.'];
+}
 
 function formatTolerance({ hasQuorum, failureTolerance }: ClusterStatus): string {
   if (!hasQuorum)

@@ -1,7 +1,5 @@
 // `frontdesk recover` makes a stopped server the only member of a new cluster, and says what to do next.
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { readClusterUid } from '../../apiserver/storage/cluster-uid.js';
+import { describeValue } from '../../apiserver/storage/describe-value.js';
 import { fileFlag, switchFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
 import { systemClock } from '../../runtime/time/clock.js';
@@ -12,9 +10,11 @@ import {
   isSameDirectory,
   recoverDataDir,
   type RecoverResult,
+  type RecoverySource,
 } from '../../store/index.js';
 import { ProgressLine } from '../output/progress-line.js';
 import { limitGarbage } from '../process/limit-garbage.js';
+import { planKeys, readRecoveryKeyFile, type KeyPlan } from './recover-keys.js';
 
 export const recoverFlags = {
   'data-dir': {
@@ -24,8 +24,11 @@ export const recoverFlags = {
     parse: nonEmpty,
   },
   from: fileFlag("Snapshot, or a member's database file, to use instead of the directory's data."),
+  'recovery-key': fileFlag(
+    "File with the key from `snapshot key`, to restore the server's keys and encryption configuration from --from.",
+  ),
   force: switchFlag(
-    'Recover even if a member of the old cluster still answers, or --from is from another cluster.',
+    'Recover even if a member of the old cluster still answers, --from is from another cluster, or keys seem to be missing.',
   ),
 };
 
@@ -37,31 +40,40 @@ export async function recover(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseArguments(table, argv, env);
   if (positionals.length > 0)
     throw new UsageError('recover takes no arguments: use --data-dir DIR and --from SNAPSHOT');
-  const { from } = flags;
+  const { from, 'recovery-key': keyPath } = flags;
+  if (keyPath !== undefined && from === undefined)
+    throw new UsageError('--recovery-key needs a snapshot: name one with --from');
+  const keyFile = keyPath === undefined ? undefined : readRecoveryKeyFile(keyPath);
   const dataDir = flags['data-dir'] ?? defaultDataDirFor(from);
   const progress = new ProgressLine(process.stderr);
-  const collectGarbage = limitGarbage(systemClock);
+  const garbageLimit = limitGarbage(systemClock);
   const warnings: string[] = [];
+  let keyPlan: KeyPlan | undefined;
+  const planFiles = async (source: RecoverySource): Promise<KeyPlan> => {
+    keyPlan = await planKeys(source, { dataDir, from: from ?? dataDir, keyFile });
+    return keyPlan;
+  };
   const options = {
     dataDir,
     from,
     isForced: flags.force === true,
-    readClusterUid,
+    describeValue,
+    planFiles,
     onProgress: (activity: string) => {
       progress.update(activity);
-      collectGarbage();
+      garbageLimit.check();
     },
     onWarning: (text: string) => void warnings.push(text),
   };
   const result = await recoverDataDir(options, { clock: systemClock, random: Math.random }).finally(
     () => {
       progress.stop();
+      garbageLimit.stop();
     },
   );
-  if (from !== undefined && !existsSync(join(dataDir, 'pki')))
-    warnings.push(describeLostPki(dataDir));
+  if (from !== undefined) warnings.push(...(keyPlan?.warnings ?? []));
   for (const warning of warnings) process.stderr.write(`warning: ${printable(warning)}\n`);
-  for (const line of describeResult(result, dataDir, from))
+  for (const line of describeResult(result, dataDir, from, keyPlan?.encryptionConfigPath))
     process.stdout.write(`${printable(line)}\n`);
   return 0;
 }
@@ -76,22 +88,22 @@ function defaultDataDirFor(from: string | undefined): string {
   );
 }
 
-/** A lost CA must not block a recovery, and the operator can still supply it before the first start. */
-const describeLostPki = (dataDir: string): string =>
-  `${dataDir} has no pki/, and a snapshot has no CA. To keep existing kubeconfigs valid, copy pki/ ` +
-  'from a backup or another member before you start the server. Otherwise, it creates a new CA, ' +
-  'and users and --join need its new kubeconfig';
-
 function* describeResult(
   { keyCount, keptRevision, newRevision, oldDataPaths }: RecoverResult,
   dataDir: string,
   from: string | undefined,
+  encryptionConfigPath: string | undefined,
 ): Iterable<string> {
   yield `Recovered ${keyCount} ${keyCount === 1 ? 'key' : 'keys'} at revision ${keptRevision} from ${from ?? dataDir}.`;
   yield `The new cluster starts at revision ${newRevision}, so every client will list again.`;
   if (oldDataPaths.length > 0)
     yield `The old data is in ${oldDataPaths.join(' and ')}. Delete it when you no longer need it.`;
-  yield `Start the server on ${dataDir} with its usual flags, including any --encryption-provider-config.`;
+  if (encryptionConfigPath === undefined)
+    yield `Start the server on ${dataDir} with its usual flags, including any --encryption-provider-config.`;
+  else {
+    yield `The snapshot's encryption keys are in ${encryptionConfigPath}. Every member needs that file, in place of any other.`;
+    yield `Start the server on ${dataDir} with its usual flags and --encryption-provider-config=${encryptionConfigPath}`;
+  }
   // A repeated recovery no longer knows the former members.
   yield "It is now the only member. If there were others, move member/ out of each one's data directory, and start it with --join and this server's kubeconfig.";
 }

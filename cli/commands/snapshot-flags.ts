@@ -7,13 +7,13 @@ import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-
 
 const saveFlags = {
   kubeconfig: fileFlag(
-    "Administrator's kubeconfig, to take the snapshot through the API port instead of the etcd API.",
+    'Kubeconfig of the server. Default: $KUBECONFIG, or else ./frontdesk-data/kubeconfig.',
   ),
   endpoints: {
     value: 'URL',
     isRepeated: true,
-    default: '127.0.0.1:2379',
-    help: 'Client URL of the server to take the snapshot from.',
+    default: undefined,
+    help: 'Client URL of the etcd API, to take the snapshot from that instead.',
     parse: list,
   },
   cacert: fileFlag("CA bundle that verifies the server's certificate."),
@@ -21,6 +21,13 @@ const saveFlags = {
   key: fileFlag('Private key for --cert.'),
   user: textFlag('NAME[:PASSWORD]', 'etcd username, optionally with :PASSWORD.'),
   password: textFlag('TEXT', 'Password for --user.'),
+};
+
+const keyFlags = {
+  kubeconfig: saveFlags.kubeconfig,
+  force: switchFlag(
+    "Replace the cluster's recovery key. Earlier snapshots still need the old one.",
+  ),
 };
 
 const statusFlags = {
@@ -67,19 +74,28 @@ const restoreFlags = {
   ),
   'bump-revision': {
     value: 'COUNT',
-    default: '0',
-    help: 'Amount to add to the revision, so that clients never see it decrease. Requires --mark-compacted.',
+    // The default is a constant, so that members that restore separately agree.
+    default: '1000000000',
+    help: 'Amount to add to the revision, so that clients never see it decrease. 0 keeps the revision and the history.',
     parse: integerIn(0, 1e12),
   },
-  'mark-compacted': switchFlag(
-    'Compact up to the bumped revision, so that watchers must relist. Requires --bump-revision.',
-  ),
+  'mark-compacted': {
+    ...switchFlag(
+      'Compact up to the bumped revision, so that watchers must relist. It is true unless --bump-revision is 0.',
+    ),
+    default: undefined,
+  },
 };
 
 export type SaveFlags = FlagValues<typeof saveFlags>;
 export type RestoreFlags = FlagValues<typeof restoreFlags>;
 
-export const flagsBySubcommand = { save: saveFlags, status: statusFlags, restore: restoreFlags };
+export const flagsBySubcommand = {
+  save: saveFlags,
+  status: statusFlags,
+  restore: restoreFlags,
+  key: keyFlags,
+};
 
-/** The flags of all three subcommands. A flag has the same meaning wherever it appears. */
-export const snapshotFlags = { ...saveFlags, ...statusFlags, ...restoreFlags };
+/** The flags of all subcommands. A flag has the same meaning wherever it appears. */
+export const snapshotFlags = { ...saveFlags, ...statusFlags, ...restoreFlags, ...keyFlags };

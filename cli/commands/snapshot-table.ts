@@ -6,7 +6,7 @@ import type { BackupStatus } from '../../store/index.js';
 export type StatusFormat = 'simple' | 'table' | 'json' | 'fields';
 
 export function describeBackup(status: BackupStatus, format: StatusFormat): string {
-  const { hash, revision, totalKeys, totalBytes, version } = status;
+  const { hash, revision, totalKeys, totalBytes, version, recoveryKeyId } = status;
   switch (format) {
     case 'json':
       return JSON.stringify({
@@ -15,6 +15,7 @@ export function describeBackup(status: BackupStatus, format: StatusFormat): stri
         totalKey: totalKeys,
         totalSize: totalBytes,
         version,
+        recoveryKeyId,
       });
     case 'fields':
       return [
@@ -23,6 +24,9 @@ export function describeBackup(status: BackupStatus, format: StatusFormat): stri
         `"Keys" : ${totalKeys}`,
         `"Size" : ${totalBytes}`,
         `"Version" : ${version}`,
+        ...(recoveryKeyId === undefined
+          ? []
+          : [`"RecoveryKeyID" : ${JSON.stringify(recoveryKeyId)}`]),
       ].join('\n');
     case 'simple':
       return cellsOf(status).join(', ');

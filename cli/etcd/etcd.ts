@@ -97,6 +97,7 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
     const timings = { took: `${heldMs.toFixed()}ms`, cpu: `${cpuMs.toFixed()}ms` };
     log.write('warn', 'event loop blocked', timings);
   });
+  node.snapshotSchedule?.start();
   const removed = node.removed.then(() => {
     log.write('warn', 'the member has been permanently removed from the cluster');
   });

@@ -53,6 +53,12 @@ export const supportedFlags = {
     ...storeFlags['auto-compaction-retention'],
     help: 'History to retain: a duration (5m, 1h), a number of hours, or in revision mode a number of revisions. 0 disables automatic compaction.',
   },
+  'snapshot-interval': {
+    ...storeFlags['snapshot-interval'],
+    default: '0s',
+    help: 'Interval between scheduled snapshots of the store, which are written to --snapshot-dir. 0s disables them.',
+  },
+  'snapshot-retention': { ...storeFlags['snapshot-retention'], default: '7' },
   ...etcdApiFlags,
   'listen-client-urls': {
     ...etcdApiFlags['listen-client-urls'],

@@ -277,6 +277,8 @@ async function createMembers(
             : [`--listen-peer-urls=${address.peerUrl}`, `--initial-cluster=${initialCluster}`]),
           // The console browses the history, so `learn` compacts by size instead of by time.
           '--etcd-compaction-interval=0',
+          // The lessons take their own snapshots, and say which files hold a Secret.
+          '--snapshot-interval=0s',
           '--enable-test-controls',
           '--ready-format=json',
           '--exit-with-parent',

@@ -8,18 +8,25 @@ const maxGarbageBytes = 8 << 20;
 /** A measurement takes longer than reading a page. */
 const intervalMs = 2;
 
-/** Returns a function to call often, which collects the garbage if there is too much. */
-export function limitGarbage(clock: Clock): () => void {
-  tuneV8('streaming');
+export interface GarbageLimit {
+  /** Collects the garbage if there is too much. Call it often. */
+  readonly check: () => void;
+  /** Restores V8's defaults. */
+  readonly stop: () => void;
+}
+
+export function limitGarbage(clock: Clock): GarbageLimit {
+  const stop = tuneV8('streaming');
   const collect = exposeCollector();
   const measure = (): number => getHeapStatistics().external_memory;
   let liveBytes = measure();
   let measuredMs = 0;
-  return () => {
+  const check = (): void => {
     if (clock.monotonic() - measuredMs < intervalMs) return;
     measuredMs = clock.monotonic();
     if (measure() < liveBytes + maxGarbageBytes) return;
     collect();
     liveBytes = measure();
   };
+  return { check, stop };
 }

@@ -54,6 +54,7 @@ const libraryDefaults: Readonly<Record<string, string | undefined>> = {
   'secure-port': '0',
   'data-dir': undefined,
   'in-memory': undefined,
+  'snapshot-interval': '0s',
 };
 
 /** The options of startCluster that are not flags. They are used for typo suggestions. */

@@ -54,7 +54,8 @@ export interface ClientConfig {
 }
 
 export interface SnapshotConfig {
-  readonly intervalMs: number;
+  /** If undefined, the default applies, provided that there is a directory. */
+  readonly intervalMs: number | undefined;
   /** If undefined, snapshots are written to the data directory. */
   readonly directory: string | undefined;
   readonly retention: number;
@@ -105,12 +106,12 @@ export function memberConfig(values: StoreValues): MemberConfig {
 }
 
 function snapshotConfig(values: StoreValues): SnapshotConfig | undefined {
-  const intervalMs = requireFlag(values, 'snapshot-interval');
+  const intervalMs = values['snapshot-interval'];
   if (intervalMs === 0) {
     if (values['snapshot-dir'] === undefined) return undefined;
     throw new UsageError('--snapshot-dir requires --snapshot-interval');
   }
-  if (intervalMs < minSnapshotIntervalMs)
+  if (intervalMs !== undefined && intervalMs < minSnapshotIntervalMs)
     throw new UsageError('--snapshot-interval must be at least one second');
   return {
     intervalMs,

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { packageVersion } from '../../apiserver/paths.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
+import { hourMs } from '../../runtime/time/time-units.js';
 import type { MemberConfig } from './member-config.js';
 import type { MemberOptions } from '../../store/index.js';
 
@@ -22,6 +23,8 @@ export function memberOptions(
   };
 }
 
+const defaultIntervalMs = 12 * hourMs;
+
 function snapshotOptions(
   snapshots: MemberConfig['snapshots'],
   dataDir: string | undefined,
@@ -29,9 +32,10 @@ function snapshotOptions(
   if (snapshots === undefined) return {};
   const { intervalMs, retention } = snapshots;
   const directory = snapshots.directory ?? (dataDir && join(dataDir, 'snapshots'));
-  if (directory === undefined)
-    throw new UsageError(
-      '--snapshot-interval requires --snapshot-dir when there is no data directory',
-    );
-  return { snapshots: { intervalMs, retention, directory } };
+  if (directory !== undefined)
+    return { snapshots: { intervalMs: intervalMs ?? defaultIntervalMs, retention, directory } };
+  if (intervalMs === undefined) return {};
+  throw new UsageError(
+    '--snapshot-interval requires --snapshot-dir when there is no data directory',
+  );
 }

@@ -59,8 +59,8 @@ export const storeFlags = {
   },
   'snapshot-interval': {
     value: 'DURATION',
-    default: '0s',
-    help: 'Interval between scheduled snapshots of the store, which are written to --snapshot-dir. 0s disables them.',
+    default: undefined,
+    help: 'Interval between scheduled snapshots of the store, which are written to --snapshot-dir. 0s disables them. Default: 12h, if the store is on disk.',
     parse: durationIn(0, 30 * 86_400_000),
   },
   'snapshot-dir': textFlag(
@@ -69,7 +69,7 @@ export const storeFlags = {
   ),
   'snapshot-retention': {
     value: 'COUNT',
-    default: '7',
+    default: '3',
     help: 'Number of scheduled snapshots to retain. Older ones are deleted once a new one is complete.',
     parse: integerIn(1, 100_000),
   },

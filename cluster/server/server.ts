@@ -44,6 +44,7 @@ import { openEncryption, type Encryption } from './storage-backend/encryption.js
 import { openStore } from './storage-backend/open-store.js';
 import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
 import type { MemberSharedSettings } from './storage-backend/shared-settings.js';
+import { scheduleSnapshots, sealSnapshots } from './storage-backend/snapshots.js';
 import { MemberRemovedError } from './storage-backend/types.js';
 import type { ApiDeps } from '../../apiserver/api-deps.js';
 import { CollectorHandle } from '../../controllers/framework/collector-handle.js';
@@ -137,6 +138,7 @@ async function serve(
 
   // Build the API, and store the objects that the first request needs.
   const pki = await host.openPki(config);
+  sealSnapshots(config, context, pki);
   const accessControl = await openAccessControl(config, context, pki);
   const { access, bootstrapTokens, startAuthorizers } = accessControl;
   const deps = createApi(await withDetectedLayout(config, context), context, access);
@@ -184,6 +186,7 @@ async function serve(
 
   const testSupport = await prepareForTests(config, context, deps, served.testHooks);
   served.state.becomeReady();
+  void scheduleSnapshots(context);
   return createRunningServer(config, context, {
     deps,
     access,

@@ -106,6 +106,15 @@ groups:
           summary: '{{ $labels.instance }} cannot save its scheduled snapshots.'
           runbook_url: docs/guides/troubleshoot.md#the-disk-is-full
 
+      # The timestamp is 0 until the first snapshot is complete.
+      - alert: FrontdeskSnapshotTooOld
+        expr: time() - frontdesk_snapshot_last_success_timestamp_seconds > 2 * frontdesk_snapshot_interval_seconds
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has saved no snapshot for twice its --snapshot-interval.'
+          runbook_url: docs/guides/back-up-and-restore.md#scheduled-snapshots
+
       - alert: FrontdeskAuditEventsDropped
         expr: increase(apiserver_audit_error_total{job=~".*frontdesk.*"}[5m]) > 0
         labels: { severity: warning }

@@ -38,6 +38,7 @@ export const writtenNames = {
   ],
   kubeconfig: ['kubeconfig', 'kubeconfig.*.new'],
   snapshots: snapshotFiles,
+  recoveredEncryption: ['recovered-encryption*.yaml*'],
   certDir: ['apiserver.crt', 'apiserver.key'],
   learn: ['member-[0-9]*/', 'members.json', 'lesson-encryption.json', 'page.json'],
 } satisfies Record<string, readonly string[]>;

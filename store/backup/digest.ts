@@ -14,6 +14,10 @@ export function hasDigest(source: ByteSource): boolean {
   return source.sizeBytes % minPageBytes === digestBytes;
 }
 
+/** Whether the file has the size of a database without a digest. */
+export const hasWholePages = ({ sizeBytes }: ByteSource): boolean =>
+  sizeBytes > 0 && sizeBytes % minPageBytes === 0;
+
 /** Returns the database without the trailing digest. */
 export function withoutDigest(source: ByteSource): ByteSource {
   return hasDigest(source) ? truncateSource(source, source.sizeBytes - digestBytes) : source;

@@ -16,6 +16,7 @@ import {
 } from '../backend/backend.js';
 import { validateEntry, membershipOf, metaKey, revisionImpliedBy } from './buckets.js';
 import { BackupDamagedError } from './errors.js';
+import { sealedKeysBucketName } from './sealed-keys.js';
 
 /** The contents of a bbolt file or of a member's database. */
 export interface Buckets {
@@ -80,7 +81,7 @@ export async function importBuckets(
   }
   if (options.isNewCluster) batch.push(historyIdWrite(partialHistoryId(revision)));
   await backend.commit([...batch, ...newClusterWrites(options)]);
-  const isKnown = (name: string): boolean => bucketNames.some((bucket) => bucket === name);
+  const isKnown = (name: string): boolean => [...bucketNames, sealedKeysBucketName].includes(name);
   return { revision, unknownBuckets: file.bucketNames.filter((name) => !isKnown(name)) };
 }
 

@@ -28,6 +28,7 @@ import {
   type ImportBucketsOptions,
 } from './import-buckets.js';
 import { membershipOf } from './buckets.js';
+import { rejectOtherFormat } from './other-formats.js';
 import { isOwnDatabase, withOwnDatabase } from './own-database.js';
 
 export interface RestoreOptions {
@@ -74,6 +75,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   try {
     const warnings: string[] = [];
     const onDamage = (message: string): void => void warnings.push(message);
+    if (!isOwnDatabase(source)) rejectOtherFormat(source);
     if (!skipHashCheck) await checkDigest(source);
     const restore = (buckets: Buckets): Promise<ImportBucketsResult> =>
       createMemberDir(options, (dir) => populate(directoryTarget(dir), buckets, file, plan));
@@ -114,7 +116,7 @@ function requireEmpty(dir: string): void {
   if (!fs.existsSync(dir)) return;
   if (!fs.statSync(dir).isDirectory() || !fs.readdirSync(dir).every(isIgnored))
     throw new BackupRejectedError(
-      `${dir} exists and is not empty: a restore needs a new or empty data directory`,
+      `${dir} exists and is not empty: a restore needs a new or empty data directory. To replace a server's data, use frontdesk recover --data-dir DIR --from SNAPSHOT`,
     );
 }
 

@@ -6,10 +6,11 @@ import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { NodeSnapshot } from '../member-api.js';
 import { syncPath } from '../../runtime/files/sync-path.js';
-import { defaultPageBytes, resemblesBbolt } from './bbolt-format.js';
+import { resemblesBbolt } from './bbolt-format.js';
 import { openFile } from './byte-source.js';
 import { BackupDamagedError } from './errors.js';
-import { checkDigest } from './digest.js';
+import { checkDigest, hasWholePages } from './digest.js';
+import { readHeader } from './other-formats.js';
 
 export interface SaveResult {
   /** The file size, including the digest. */
@@ -18,11 +19,14 @@ export interface SaveResult {
 
 export const partSuffix = '.part';
 
-/** Whether a file is empty or looks like a snapshot, which may be truncated or damaged. */
+/**
+ * Whether a file is empty or looks like a snapshot, which may be truncated or damaged. A bbolt file
+ * without a digest is the database of etcd or of another program.
+ */
 export function mayBeSnapshot(path: string): boolean {
   const source = openFile(path);
   try {
-    return resemblesBbolt(source.read(0, Math.min(source.sizeBytes, 2 * defaultPageBytes)));
+    return resemblesBbolt(readHeader(source)) && !hasWholePages(source);
   } finally {
     source.close();
   }

@@ -15,6 +15,12 @@ export function scheduleMetrics(status: ScheduleStatus): readonly MetricFamily[]
     last('revision', 'Revision of the last scheduled snapshot.', lastRevision),
     last('size_bytes', 'Size of the last scheduled snapshot of this process.', lastSizeBytes),
     metric(
+      'gauge',
+      'frontdesk_snapshot_interval_seconds',
+      'Interval between scheduled snapshots.',
+      status.intervalMs / 1000,
+    ),
+    metric(
       'counter',
       'frontdesk_snapshot_failures_total',
       'Scheduled snapshots that failed.',

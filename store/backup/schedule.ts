@@ -18,7 +18,10 @@ export interface SnapshotSchedule {
 
 export interface SnapshotScheduleDeps {
   readonly clock: Clock;
-  readonly snapshot: () => Promise<NodeSnapshot>;
+  /** Rejects unless a quorum has confirmed the data, so that a stale file displaces no other. */
+  readonly snapshot: (signal: AbortSignal) => Promise<NodeSnapshot>;
+  /** A store that nothing has written to gets no snapshot, which would count as a backup. */
+  readonly isEmpty: () => boolean;
   /** If this is on the same file system as the snapshots, they leave space for it. */
   readonly dataDir?: string | undefined;
   /** The store's revision when the schedule starts. */
@@ -27,6 +30,7 @@ export interface SnapshotScheduleDeps {
 }
 
 export interface ScheduleStatus {
+  readonly intervalMs: number;
   /** Unix time in milliseconds. Undefined if there was no snapshot at startup and none since. */
   readonly lastSuccessMs: number | undefined;
   readonly lastRevision: number | undefined;
@@ -36,24 +40,22 @@ export interface ScheduleStatus {
 }
 
 const maxRetryDelayMs = 60_000;
-/** The space that a snapshot leaves to the store. On a small file system, it leaves a tenth. */
+/** The space that a snapshot leaves for the store's next writes, or a tenth of a small disk. */
 const maxReservedBytes = 64 * 2 ** 20;
 
-/** Takes snapshots from its creation until `stop`. */
+/** Takes snapshots from `start` until `stop`. */
 export class SnapshotScheduler {
   readonly #schedule: SnapshotSchedule;
   readonly #deps: SnapshotScheduleDeps;
-  #status: ScheduleStatus = {
-    lastSuccessMs: undefined,
-    lastRevision: undefined,
-    lastSizeBytes: undefined,
-    failures: 0,
-  };
+  readonly #stopping = new AbortController();
+  #status: ScheduleStatus;
   /** The files that were ahead of the store at the start, and have no keep marker yet. */
   #unmarked: readonly SnapshotName[];
   #cancel: () => void = () => undefined;
   #running: Promise<void> | undefined;
-  #isStopped = false;
+  #requiredRevision = 0;
+  /** The last snapshot's revision, or 0 if that is ahead of the store, and so of another history. */
+  #savedRevision: number;
 
   constructor(schedule: SnapshotSchedule, deps: SnapshotScheduleDeps) {
     this.#schedule = schedule;
@@ -70,12 +72,30 @@ export class SnapshotScheduler {
     const nowMs = deps.clock.now();
     // The age of a file with a date in the future is unknown.
     const newest = listSnapshots(directory).findLast(({ timeMs }) => timeMs <= nowMs);
-    if (newest) {
-      const { timeMs, revision } = newest;
-      this.#status = { ...this.#status, lastSuccessMs: timeMs, lastRevision: revision };
-    }
-    const sinceMs = newest ? nowMs - newest.timeMs : intervalMs;
-    this.#scheduleNext(Math.max(0, intervalMs - sinceMs));
+    this.#savedRevision = newest && newest.revision <= deps.startRevision ? newest.revision : 0;
+    this.#status = {
+      intervalMs,
+      lastSuccessMs: newest?.timeMs,
+      lastRevision: newest?.revision,
+      lastSizeBytes: undefined,
+      failures: 0,
+    };
+  }
+
+  /** Takes the first snapshot at once, unless the directory has a recent one. */
+  start(): void {
+    const { intervalMs, lastSuccessMs = -Infinity } = this.#status;
+    this.#scheduleNext(Math.max(0, lastSuccessMs + intervalMs - this.#deps.clock.now()));
+  }
+
+  /** Takes a snapshot ahead of the schedule, unless the last one already has this revision. */
+  requireRevision(revision: number): void {
+    this.#requiredRevision = revision;
+    if (this.#isOutdated && !this.#running) this.#scheduleNext(0);
+  }
+
+  get #isOutdated(): boolean {
+    return this.#savedRevision < this.#requiredRevision;
   }
 
   status(): ScheduleStatus {
@@ -91,25 +111,32 @@ export class SnapshotScheduler {
     return this.#running;
   }
 
-  /** Resolves once no snapshot is being written. */
+  /** Abandons the snapshot in progress, which could outlast the time limit of a shutdown. */
   async stop(): Promise<void> {
-    this.#isStopped = true;
+    this.#stopping.abort();
     this.#cancel();
     await this.#running;
   }
 
   #scheduleNext(delayMs: number): void {
-    if (this.#isStopped) return;
+    this.#cancel();
+    if (this.#stopping.signal.aborted) return;
     this.#cancel = this.#deps.clock.after(delayMs, () => void this.run());
   }
 
   async #takeSnapshot(): Promise<void> {
     const { directory, intervalMs } = this.#schedule;
     const { clock } = this.#deps;
+    const { signal } = this.#stopping;
+    const retryDelayMs = Math.min(intervalMs, maxRetryDelayMs);
+    if (this.#deps.isEmpty()) {
+      this.#scheduleNext(retryDelayMs);
+      return;
+    }
     try {
       ensureDirectory(directory);
       this.#markToKeep();
-      const snapshot = await this.#deps.snapshot();
+      const snapshot = await this.#deps.snapshot(signal);
       const name = formatName(clock.now(), snapshot.revision);
       const { sizeBytes } = await this.#save(name, snapshot);
       ignoreInGit(directory, writtenNames.snapshots);
@@ -119,12 +146,14 @@ export class SnapshotScheduler {
         lastRevision: snapshot.revision,
         lastSizeBytes: sizeBytes,
       };
+      this.#savedRevision = snapshot.revision;
       this.#prune(name, snapshot.revision);
-      this.#scheduleNext(intervalMs);
+      this.#scheduleNext(this.#isOutdated ? 0 : intervalMs);
     } catch (error) {
+      if (signal.aborted) return;
       this.#status = { ...this.#status, failures: this.#status.failures + 1 };
       this.#deps.onFailed?.(error);
-      this.#scheduleNext(Math.min(intervalMs, maxRetryDelayMs));
+      this.#scheduleNext(retryDelayMs);
     }
   }
 
@@ -184,12 +213,15 @@ export function removePartialSnapshots(directory: string): void {
   }
 }
 
-/** The store stops at its first failed write, so a snapshot must not fill its disk even briefly. */
+/**
+ * The store stops at its first failed write, so a snapshot must not fill its disk even briefly. It
+ * also leaves space for a second database, which a defragmentation or a recovery needs.
+ */
 function checkFreeSpace(directory: string, dataDir: string | undefined, sizeBytes: number): void {
   if (dataDir === undefined || statSync(directory).dev !== statSync(dataDir).dev) return;
   const { bavail, blocks, bsize } = statfsSync(directory);
   const freeBytes = bavail * bsize;
-  const reservedBytes = Math.min(maxReservedBytes, Math.floor((blocks * bsize) / 10));
+  const reservedBytes = sizeBytes + Math.min(maxReservedBytes, Math.floor((blocks * bsize) / 10));
   // A file system that does not know its size reports no blocks.
   if (blocks > 0 && freeBytes < sizeBytes + reservedBytes)
     throw new Error(

@@ -11,6 +11,8 @@ import { BackupDamagedError, BackupRejectedError } from './errors.js';
 import { isOwnDatabase } from './own-database.js';
 import { checkDigest, hasDigest, withoutDigest } from './digest.js';
 import { metaKey } from './buckets.js';
+import { rejectOtherFormat } from './other-formats.js';
+import { readSealedKeys } from './sealed-keys.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 export interface BackupStatus {
@@ -27,6 +29,8 @@ export interface BackupStatus {
   readonly totalBytes: number;
   /** The storage version. It is empty for files from before etcd 3.5. */
   readonly version: string;
+  /** The recovery key that opens the file's sealed keys. Absent if it has none. */
+  readonly recoveryKeyId?: string;
 }
 
 const entriesPerYield = 10_000;
@@ -42,6 +46,7 @@ export async function readBackupStatus(path: string): Promise<BackupStatus> {
       throw new BackupRejectedError(
         `${path} is a member's database, not a snapshot. frontdesk open reads it, and frontdesk recover restores it`,
       );
+    rejectOtherFormat(source);
     if (hasDigest(source)) await checkDigest(source);
     return await statusOfSource(source);
   } finally {
@@ -67,7 +72,10 @@ export async function statusOfSource(source: ByteSource): Promise<BackupStatus> 
     }
   }
   const totalBytes = file.meta.pageCount * file.meta.pageBytes;
-  return { hash, revision, totalKeys: keys.size, totalBytes, version: detectVersion(meta) };
+  const status = { hash, revision, totalKeys: keys.size, totalBytes, version: detectVersion(meta) };
+  // A bucket can be read only once from an open file.
+  const sealedKeys = readSealedKeys(openBbolt(withoutDigest(source)));
+  return sealedKeys ? { ...status, recoveryKeyId: sealedKeys.recoveryKeyId } : status;
 }
 
 /** Updates the set of live keys and returns the entry's revision. */

@@ -23,17 +23,29 @@ import {
   revisionImpliedBy,
   storageVersion,
 } from './buckets.js';
+import { sealedKeysBucket, type SealedKeys, type SealKeys } from './sealed-keys.js';
+
+export interface WriteBackupOptions {
+  readonly sealKeys?: SealKeys | undefined;
+  /** Abandons the backup at its next entry. */
+  readonly signal?: AbortSignal | undefined;
+}
 
 /**
  * Takes ownership of `view` and closes it when the stream ends, is canceled or fails. The backup
  * holds the state as of the log entry that `consistent_index` names.
  * @throws BackendDamagedError
  */
-export async function writeBackup(view: BackendView): Promise<NodeSnapshot> {
+export async function writeBackup(
+  view: BackendView,
+  { sealKeys, signal }: WriteBackupOptions = {},
+): Promise<NodeSnapshot> {
   try {
+    // The keys are read after the view was opened, so they are at least as new as its data.
+    const sealedKeys = await sealKeys?.();
     await view.verify?.();
     const seen = { revision: 1 };
-    const buckets = collectBuckets(view);
+    const buckets = collectBuckets(view, sealedKeys).map((bucket) => abortable(bucket, signal));
     const plan = await planFile(buckets.map((bucket) => trackRevision(bucket, seen)));
     return {
       sizeBytes: plan.sizeBytes,
@@ -75,17 +87,33 @@ function streamChunks(
   };
 }
 
-function collectBuckets(view: BackendView): readonly BucketSource[] {
+function collectBuckets(
+  view: BackendView,
+  sealedKeys: SealedKeys | undefined,
+): readonly BucketSource[] {
   const rewritten: Partial<Record<BucketName, readonly BucketEntry[]>> = {
     meta: metaEntries(view),
     cluster: [...view.scan('cluster')].filter(({ key }) => historyIdKey.compare(key) !== 0),
     authUsers: withFullNames(view.scan('authUsers'), decodeUser),
     authRoles: withFullNames(view.scan('authRoles'), decodeRole),
   };
-  return [...bucketNames]
-    .sort()
-    .map((name) => ({ name, entries: () => rewritten[name] ?? view.scan(name) }));
+  const buckets: BucketSource[] = bucketNames.map((name) => ({
+    name,
+    entries: () => rewritten[name] ?? view.scan(name),
+  }));
+  if (sealedKeys) buckets.push(sealedKeysBucket(sealedKeys));
+  return buckets.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
+
+const abortable = ({ name, entries }: BucketSource, signal?: AbortSignal): BucketSource => ({
+  name,
+  *entries() {
+    for (const entry of entries()) {
+      signal?.throwIfAborted();
+      yield entry;
+    }
+  },
+});
 
 /** Restores the keys that LMDB shortened, because etcd looks users and roles up by full name. */
 function withFullNames(

@@ -8,6 +8,13 @@ import { hasLmdbHeader } from '../backend/meta-pages.js';
 import { openFile, withProgress, type ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { checkDigest, hasDigest } from '../backup/digest.js';
+import {
+  describeOtherFormat,
+  gzipMagic,
+  hasMagic,
+  readHeader,
+  zipMagic,
+} from '../backup/other-formats.js';
 import { systemClock } from '../../runtime/time/clock.js';
 import type { KeyValueStore } from '../kv.js';
 import { StateMachine } from '../state/state-machine.js';
@@ -94,8 +101,8 @@ async function loadOwnState(
 }
 
 async function openDecompressed(path: string, header: Buffer): Promise<ByteSource> {
-  if (hasMagic(header, 0, '1f8b')) return decompress(path, 'gzip');
-  return hasMagic(header, 0, '504b0304') ? decompress(path, 'zip') : openFile(path);
+  if (hasMagic(header, 0, gzipMagic)) return decompress(path, 'gzip');
+  return hasMagic(header, 0, zipMagic) ? decompress(path, 'zip') : openFile(path);
 }
 
 async function openEtcdDatabase(
@@ -147,30 +154,11 @@ function findDatabase(path: string): { readonly path: string; readonly member?: 
   throw new BackupRejectedError(`${path} is not an etcd data directory: it has no member/snap/db`);
 }
 
-const readHeader = (source: ByteSource): Buffer => source.read(0, Math.min(source.sizeBytes, 512));
-
-const hasMagic = (header: Buffer, offset: number, magic: string): boolean =>
-  header.toString('hex', offset, offset + magic.length / 2) === magic;
-
-const lmdbMagic = 'dec0efbe';
-
-/** Files that are mistaken for a snapshot, by the offset and the hexadecimal value of a marker. */
-const otherFormats: readonly (readonly [offset: number, magic: string, advice: string])[] = [
-  [0, '28b52ffd', 'it is compressed with zstd; decompress it first'],
-  [0, 'fd377a585a00', 'it is compressed with xz; decompress it first'],
-  [0, '425a68', 'it is compressed with bzip2; decompress it first'],
-  [0, '1f8b', 'it is compressed twice; decompress it first'],
-  [0, '504b0304', 'it is compressed twice; decompress it first'],
-  [257, '7573746172', 'it is a tar archive; extract it first'],
-  [0, '53514c697465', 'it is an SQLite database'],
-  [24, lmdbMagic, 'it is the database of a frontdesk data directory; name that directory'],
-];
-
 function requireBbolt(source: ByteSource): void {
   if (hasBboltHeader(source)) return;
   const header = readHeader(source);
-  const [, , advice = header.length === 0 ? 'it is empty' : 'it has no bbolt header'] =
-    otherFormats.find(([at, magic]) => hasMagic(header, at, magic)) ?? [];
+  const advice =
+    describeOtherFormat(header) ?? (header.length === 0 ? 'it is empty' : 'it has no bbolt header');
   throw new BackupRejectedError(`${source.path} is not an etcd snapshot: ${advice}`);
 }
 

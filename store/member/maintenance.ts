@@ -1,6 +1,7 @@
 // Implements etcd's Maintenance API on one member: status, alarms, defragmentation, hashes and
 // snapshots.
 import { errorMessage } from '../../runtime/text/error-message.js';
+import type { SealKeys } from '../backup/sealed-keys.js';
 import { writeBackup } from '../backup/write-backup.js';
 import { StoreError } from '../errors.js';
 import type {
@@ -16,6 +17,8 @@ import { rejectIfLearner, type MemberDeps } from './member-deps.js';
 import { quotaOf } from './options.js';
 
 export class Maintenance implements NodeMaintenance {
+  /** Supplies the keys that each snapshot carries. */
+  sealKeys: SealKeys | undefined;
   readonly #deps: MemberDeps;
 
   constructor(deps: MemberDeps) {
@@ -103,7 +106,17 @@ export class Maintenance implements NodeMaintenance {
     machine.auth.checkAdmin(caller);
     await machine.flush();
     options.trace?.mark?.('snapshotServed', { revision: machine.revision });
-    return writeBackup(machine.view());
+    return writeBackup(machine.view(), { sealKeys: this.sealKeys });
+  }
+
+  /** Like `snapshot`, but it rejects unless this member has every acknowledged write. */
+  async confirmedSnapshot(signal: AbortSignal): Promise<NodeSnapshot> {
+    const { machine, replica, health } = this.#deps;
+    if (!replica.hasLeader) throw new StoreError('no-leader');
+    if (health.problem?.cause === 'corruption') throw new Error(health.problem.reason);
+    await unlessAborted(replica.confirmRead(), signal);
+    await machine.flush();
+    return writeBackup(machine.view(), { sealKeys: this.sealKeys, signal });
   }
 
   async #setAlarm(
@@ -116,6 +129,19 @@ export class Maintenance implements NodeMaintenance {
     const command = { type: 'alarm', action, alarm, member: memberId, ...callerField } as const;
     return (await this.#deps.proposer.write(command, 'alarm')).alarms.map(toMemberAlarm);
   }
+}
+
+/** A read without a quorum takes seconds to fail, for which a shutdown must not wait. */
+function unlessAborted(read: Promise<void>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => {
+      reject(new StoreError('stopped'));
+    };
+    signal.addEventListener('abort', onAbort);
+    void read.then(resolve, reject).finally(() => {
+      signal.removeEventListener('abort', onAbort);
+    });
+  });
 }
 
 const toMemberAlarm = ({ member, alarm }: AlarmMember): NodeAlarm => ({ memberId: member, alarm });

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { SnapshotScheduler } from '../backup/schedule.js';
+import type { SealKeys } from '../backup/sealed-keys.js';
 import { sleep } from '../../runtime/time/clock.js';
 import type { ClusterOperations } from '../cluster-operations.js';
 import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.js';
@@ -57,6 +58,7 @@ export class Member implements MemberApi {
   readonly removed: Promise<void>;
   readonly #deps: MemberDeps;
   readonly #leader: Leader;
+  readonly #maintenance: Maintenance;
   readonly #hashCheck: HashCheck;
   readonly #guard: MembershipGuard;
   readonly #stopping = new AbortController();
@@ -89,7 +91,8 @@ export class Member implements MemberApi {
     const operations = new Operations(deps);
     this.operations = operations;
     this.#guard = new MembershipGuard(deps, () => operations.instanceId);
-    this.maintenance = new Maintenance(deps);
+    this.#maintenance = new Maintenance(deps);
+    this.maintenance = this.#maintenance;
     this.auth = openAuth(deps);
     this.onLeaderChange((id) => {
       deps.counters.observeLeader(id);
@@ -117,7 +120,7 @@ export class Member implements MemberApi {
     // A member that was removed while it was down never becomes ready, so `removed` also ends the
     // wait.
     await Promise.race([this.#becomeReady(), this.removed]);
-    this.#scheduleSnapshots();
+    this.#openSnapshotSchedule();
     void reportSpace(this.#deps, this.#stopping.signal);
     void syncHeapAlarm(this.#deps, this.#stopping.signal);
     void verifyDaily(this.#deps, this.#stopping.signal);
@@ -248,6 +251,19 @@ export class Member implements MemberApi {
     });
   }
 
+  /**
+   * Undefined without `options.snapshots`. The program starts the schedule, because only it knows
+   * when the store has its initial data.
+   */
+  get snapshotSchedule(): Pick<SnapshotScheduler, 'start' | 'requireRevision'> | undefined {
+    return this.#snapshots;
+  }
+
+  /** Adds sealed keys to every later snapshot, whichever API or schedule asks for it. */
+  sealSnapshots(sealKeys: SealKeys): void {
+    this.#maintenance.sealKeys = sealKeys;
+  }
+
   /** Publishes client URLs that are known only after listening, instead of `options.clientUrls`. */
   publishClientUrls(clientUrls: readonly string[]): Promise<void> {
     return publishAttributes(this.#deps, clientUrls);
@@ -276,15 +292,16 @@ export class Member implements MemberApi {
     return this.#closed;
   }
 
-  #scheduleSnapshots(): void {
-    const { options, clock } = this.#deps;
+  #openSnapshotSchedule(): void {
+    const { options, clock, machine } = this.#deps;
     const { snapshots, onSnapshotFailed } = options;
     if (!snapshots || this.#closed) return;
     this.#snapshots = new SnapshotScheduler(snapshots, {
       clock,
       dataDir: options.dataDir,
-      startRevision: this.#deps.machine.revision,
-      snapshot: () => this.maintenance.snapshot(),
+      startRevision: machine.revision,
+      snapshot: (signal) => this.#maintenance.confirmedSnapshot(signal),
+      isEmpty: () => machine.revision <= 1,
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),
     });
   }

@@ -122,7 +122,7 @@ export interface MemberOptions {
    * etcd's --auto-compaction-mode and --auto-compaction-retention. If absent, clients must compact.
    */
   readonly autoCompaction?: AutoCompactionPolicy;
-  /** Saves snapshot files on a schedule. Disabled if absent. */
+  /** Saves snapshot files once `Member.snapshotSchedule` is started. Disabled if absent. */
   readonly snapshots?: SnapshotSchedule;
   /** Called when a scheduled snapshot fails. The snapshot is retried. */
   readonly onSnapshotFailed?: (error: unknown) => void;

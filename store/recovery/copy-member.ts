@@ -11,6 +11,7 @@ import type { Backend } from '../backend/backend.js';
 import { dropUncommittedEntries } from '../backend/chunked-commit.js';
 import { openLmdbBackend, type LmdbOptions } from '../backend/lmdb-backend.js';
 import { BackupRejectedError } from '../backup/errors.js';
+import type { SealedKeys } from '../backup/sealed-keys.js';
 import { decodeCommands } from '../consensus/command.js';
 import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
 import { checkBackendMatchesWal, openOwnBackend } from '../consensus/open-replica.js';
@@ -20,14 +21,15 @@ import { isSegmentName } from '../consensus/wal/segments.js';
 import { openExistingWal, type Wal } from '../consensus/wal/wal.js';
 import { ensureDirectory } from '../data-dir.js';
 import { isBbolt } from '../import-etcd/migrate-data-dir.js';
+import type { KeyValue } from '../kv.js';
 import type { MemberInfo } from '../member-api.js';
 import { StateMachine } from '../state/state-machine.js';
-import { findClusterUid, type ClusterUid, type ClusterUidReader } from './find-cluster-uid.js';
+import { summarizeValues, type ValueFacts, type ValueSummary } from './summarize-values.js';
 
 export interface CopyContext {
   readonly staging: string;
   readonly clock: Clock;
-  readonly readClusterUid: ClusterUidReader;
+  readonly describeValue: (kv: KeyValue) => ValueFacts;
   readonly onProgress: (activity: string) => void;
   readonly onWarning: (message: string) => void;
 }
@@ -38,7 +40,9 @@ export interface StoreSummary {
   readonly members: readonly MemberInfo[];
   /** Includes the removed members. */
   readonly memberIds: readonly bigint[];
-  readonly clusterUid: ClusterUid | undefined;
+  readonly values: ValueSummary;
+  /** Only a snapshot can have these. */
+  readonly sealedKeys?: SealedKeys | undefined;
   /** The member to which the data belongs, which only a WAL records. */
   readonly ownId?: bigint | undefined;
 }
@@ -121,7 +125,7 @@ const nameOriginal = (cause: unknown, copy: string, original: string): Error =>
 async function summarize(
   path: string,
   backend: Backend,
-  { clock, readClusterUid, onProgress }: CopyContext,
+  { clock, describeValue, onProgress }: CopyContext,
   log?: Wal,
 ): Promise<StoreSummary> {
   let machine: StateMachine | undefined;
@@ -137,9 +141,9 @@ async function summarize(
     const members = machine.members.list();
     const memberIds = [...members.map(({ id }) => id), ...machine.members.removed];
     const entries = backend.scanWithoutCopies?.('key') ?? backend.scan('key');
-    const clusterUid = findClusterUid(entries, readClusterUid);
+    const values = summarizeValues(entries, describeValue);
     const { revision } = machine;
-    return { revision, keyCount: machine.status().keys, members, memberIds, clusterUid };
+    return { revision, keyCount: machine.status().keys, members, memberIds, values };
   } finally {
     await (machine ?? backend).close();
   }

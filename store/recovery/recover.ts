@@ -12,6 +12,7 @@ import { BackupRejectedError } from '../backup/errors.js';
 import { newClusterWrites, revisionBumpWrites } from '../backup/import-buckets.js';
 import { bootstrapHardState, createWal } from '../backup/restore.js';
 import { keepSnapshotsAfter } from '../backup/schedule.js';
+import type { SealedKeys } from '../backup/sealed-keys.js';
 import { bootstrapPosition } from '../consensus/open-replica.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
 import { isLockFile } from '../data-dir.js';
@@ -22,8 +23,30 @@ import { describeRunningPeers } from './describe-running-peers.js';
 import { stageSource, type StagedData, type SourceOptions } from './stage-source.js';
 
 export interface RecoverOptions extends SourceOptions {
-  /** Continues even if a member of the old cluster still answers, or the source is from another cluster. */
+  /** Continues despite a running member of the old cluster, a foreign source, or the plan's objections. */
   readonly isForced: boolean;
+  /** Decides about the files that belong to the data, such as keys. It must write nothing. */
+  readonly planFiles?: (source: RecoverySource) => Promise<RecoveryPlan>;
+}
+
+export interface RecoverySource {
+  readonly sealedKeys: SealedKeys | undefined;
+  /** The names of the keys that encrypt the current values. */
+  readonly encryptionKeys: readonly string[];
+  /** Undefined if the data directory has no readable data. */
+  readonly replaced:
+    | { readonly isSameCluster: boolean; readonly encryptionKeys: readonly string[] }
+    | undefined;
+}
+
+export interface RecoveryPlan {
+  /** Reasons to refuse the recovery unless it is forced. */
+  readonly objections: readonly string[];
+  /**
+   * Runs after all checks and before the new data takes its place, so that no server starts on the
+   * data without the files. Resolves to the paths that it has created.
+   */
+  readonly writeFiles: () => Promise<readonly string[]>;
 }
 
 export interface RecoverDeps {
@@ -57,52 +80,76 @@ async function stageRecovery(
 ): Promise<Omit<RecoverResult, 'oldDataPaths'>> {
   const { dataDir } = options;
   // The server's user could not clear a lock of root that a kill leaves behind.
-  giveToOwner(dataDir, fs.readdirSync(dataDir).filter(isLockFile), dataDir);
+  const lockFiles = fs.readdirSync(dataDir).filter(isLockFile);
+  giveToOwner(
+    lockFiles.map((name) => join(dataDir, name)),
+    dataDir,
+  );
   const old = await stageSource(staging, options, clock);
-  await checkRecovery(old, options);
+  const plan = await options.planFiles?.(describeSource(old));
+  await checkRecovery(old, plan, options);
   options.onProgress('starting a new cluster');
   const newRevision = chooseRevision(old.highestRevision, clock.now());
   await startNewCluster(staging, old, newRevision, random);
-  keepNewerSnapshots(old.revision, options);
+  const { revision, keyCount } = old.source;
+  keepNewerSnapshots(revision, options);
+  const files = (await plan?.writeFiles()) ?? [];
   const names = fs.readdirSync(staging, { recursive: true, encoding: 'utf8' });
-  giveToOwner(staging, [...names, '.'], dataDir);
-  return { keptRevision: old.revision, keyCount: old.keyCount, newRevision };
+  giveToOwner([...files, staging, ...names.map((name) => join(staging, name))], dataDir);
+  return { keptRevision: revision, keyCount, newRevision };
 }
 
 /**
  * Under sudo, gives files to the owner of the data directory. A volume may belong to root although
  * the server runs as another user, who then owns `member` and `pki`.
  */
-function giveToOwner(parent: string, names: readonly string[], dataDir: string): void {
+function giveToOwner(paths: readonly string[], dataDir: string): void {
   if (process.geteuid?.() !== 0) return;
   const owner = [dataDir, join(dataDir, 'member'), join(dataDir, 'pki')]
     .map((path) => fs.statSync(path, { throwIfNoEntry: false }))
     .find((stats) => stats !== undefined && stats.uid !== 0);
-  if (owner) for (const name of names) fs.lchownSync(join(parent, name), owner.uid, owner.gid);
+  if (owner) for (const path of paths) fs.lchownSync(path, owner.uid, owner.gid);
 }
+
+const describeSource = ({ source, replaced }: StagedData): RecoverySource => ({
+  sealedKeys: source.sealedKeys,
+  encryptionKeys: [...source.values.encryptionKeys],
+  replaced: replaced && {
+    isSameCluster: replaced.origin === 'same-cluster',
+    encryptionKeys: [...replaced.values.encryptionKeys],
+  },
+});
 
 /** Reports all reasons for a refusal at once, because --force overrides them all. */
 async function checkRecovery(
-  { origin, peers }: StagedData,
+  { source, replaced, peers }: StagedData,
+  plan: RecoveryPlan | undefined,
   options: RecoverOptions,
 ): Promise<void> {
   const { dataDir, from, isForced, onWarning } = options;
   const foreign = `${from} is from another cluster than the data in ${dataDir}`;
-  if (origin === 'no-common-member')
+  const isForeign = replaced?.origin === 'another-cluster';
+  const erasesAll = source.keyCount === 0 && replaced !== undefined && replaced.keyCount > 0;
+  if (from !== undefined && replaced?.origin === 'unknown')
     onWarning(
-      `${from} has no member in common with the data that it replaces, so it may be from another cluster`,
+      `${from} has no write in common with the data that it replaces, so it may be from another cluster`,
     );
   if (isForced) {
-    if (origin === 'another-cluster') onWarning(foreign);
+    if (isForeign) onWarning(foreign);
     return;
   }
-  const reasons = [
-    origin === 'another-cluster'
-      ? `${foreign}. Check --from and --data-dir. If the server has lost its data and started empty, this is expected: ` +
-        `--force continues, and keeps the replaced data in ${join(dataDir, 'member.old-TIME')}`
-      : undefined,
-    await describeRunningPeers(peers),
-  ].filter((reason) => reason !== undefined);
+  const forceAdvice = `--force continues, and keeps the replaced data in ${join(dataDir, 'member.old-TIME')}`;
+  const reasons = [...(plan?.objections ?? [])];
+  if (erasesAll)
+    reasons.unshift(
+      `${from} has no keys. Name another snapshot with --from. Otherwise, ${forceAdvice}`,
+    );
+  else if (isForeign)
+    reasons.unshift(
+      `${foreign}. Check --from and --data-dir. If the server has lost its data and started empty, this is expected: ${forceAdvice}`,
+    );
+  const runningPeers = await describeRunningPeers(peers);
+  if (runningPeers !== undefined) reasons.push(runningPeers);
   if (reasons.length > 0) throw new BackupRejectedError(reasons.join('. Also, '));
 }
 

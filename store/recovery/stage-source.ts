@@ -12,10 +12,12 @@ import { requireStopped } from '../backup/copy-own-backend.js';
 import { checkDigest, hasDigest, withoutDigest } from '../backup/digest.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { importBuckets } from '../backup/import-buckets.js';
+import { rejectOtherFormat } from '../backup/other-formats.js';
 import { isOwnDatabase } from '../backup/own-database.js';
+import { readSealedKeys } from '../backup/sealed-keys.js';
 import { bootstrapPosition } from '../consensus/open-replica.js';
 import { dataDirOfDatabase, isSameDirectory } from '../data-dir.js';
-import { hasBboltHeader, requireUnused } from '../import-etcd/migrate-data-dir.js';
+import { requireUnused } from '../import-etcd/migrate-data-dir.js';
 import type { MemberInfo } from '../member-api.js';
 import { defaultPeerUrl } from '../member-defaults.js';
 import { Members } from '../state/members.js';
@@ -27,7 +29,7 @@ import {
   type StoreSummary,
 } from './copy-member.js';
 import { countKeys } from './count-keys.js';
-import { findClusterUid } from './find-cluster-uid.js';
+import { findOrigin, summarizeValues, type Origin } from './summarize-values.js';
 
 export interface SourceOptions extends Omit<CopyContext, 'staging' | 'clock'> {
   readonly dataDir: string;
@@ -35,13 +37,10 @@ export interface SourceOptions extends Omit<CopyContext, 'staging' | 'clock'> {
   readonly from: string | undefined;
 }
 
-/** How the source relates to the data that it replaces. */
-type Origin = 'no-conflict' | 'no-common-member' | 'another-cluster';
-
 export interface StagedData {
-  readonly origin: Origin;
-  readonly revision: number;
-  readonly keyCount: number;
+  readonly source: StoreSummary;
+  /** The data that the source replaces. Undefined if there is none, or it is unreadable. */
+  readonly replaced: (StoreSummary & { readonly origin: Origin }) | undefined;
   /** The data directory's own data may be ahead of the source. */
   readonly highestRevision: number;
   /** The member to which the data directory belongs, if its data is readable. */
@@ -99,22 +98,13 @@ function describeStagedData(source: StoreSummary, own: StoreSummary | undefined)
     !peerUrls.some((url) => self?.peerUrls.includes(url)) &&
     !(source.members.length === 1 && peerUrls.join() === defaultPeerUrl);
   return {
-    origin: own ? findOrigin(source, own) : 'no-conflict',
-    revision: source.revision,
-    keyCount: source.keyCount,
+    source,
+    replaced: own && { ...own, origin: findOrigin(source.values, own.values) },
     highestRevision: Math.max(source.revision, own?.revision ?? 0),
     self,
     peers: [...new Map(members.filter(isPeer).map((it) => [it.peerUrls.join(), it])).values()],
     memberIds: [...new Set([...source.memberIds, ...(own?.memberIds ?? [])])],
   };
-}
-
-function findOrigin(source: StoreSummary, own: StoreSummary): Origin {
-  if (source.clusterUid && source.clusterUid.key === own.clusterUid?.key)
-    return source.clusterUid.uid === own.clusterUid.uid ? 'no-conflict' : 'another-cluster';
-  // This is no proof of another cluster, because `snapshot restore` can replace all member IDs.
-  const hasCommonMember = own.memberIds.some((id) => source.memberIds.includes(id));
-  return hasCommonMember ? 'no-conflict' : 'no-common-member';
 }
 
 /** Reads the members and the revision of the data that a snapshot replaces, which may be damaged. */
@@ -138,10 +128,7 @@ async function readReplacedData(
 }
 
 async function verifySnapshot(file: ByteSource, context: CopyContext): Promise<void> {
-  if (!hasBboltHeader(file))
-    throw new BackupRejectedError(
-      `${file.path} is not a snapshot. If it is compressed or an archive, extract it first`,
-    );
+  rejectOtherFormat(file);
   if (!hasDigest(file))
     throw new BackupDamagedError(
       file.path,
@@ -154,20 +141,18 @@ async function importSnapshot(file: ByteSource, context: CopyContext): Promise<S
   requireSpace(context.staging, [file.path]);
   const open = (verb: string): BboltFile =>
     openBbolt(withoutDigest(showReads(file, verb, context)));
-  const clusterUid = findClusterUid(
-    open('identifying').entries('key') ?? [],
-    context.readClusterUid,
-  );
+  const values = summarizeValues(open('identifying').entries('key') ?? [], context.describeValue);
   const firstPass = open('counting the keys of');
   const members = [...(firstPass.entries('members') ?? [])].map(readMemberEntry);
   const keyCount = countKeys(firstPass);
+  const sealedKeys = readSealedKeys(firstPass);
   // The whole staging directory is synced once, at the end.
   const backend = await openLmdbBackend(join(context.staging, 'snap'), { waitsForDisk: false });
   try {
     const importOptions = { ...bootstrapPosition, members, isNewCluster: false, bumpRevision: 0 };
     const { revision } = await importBuckets(backend, open('restoring'), file.path, importOptions);
     const memberIds = [...members.map(({ id }) => id), ...new Members(backend).removed];
-    return { revision, keyCount, members, memberIds, clusterUid };
+    return { revision, keyCount, members, memberIds, values, sealedKeys };
   } finally {
     await backend.close();
   }

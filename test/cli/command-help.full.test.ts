@@ -53,7 +53,8 @@ const sessions = [
   },
   {
     names: ['recover'],
-    setup: 'start_server; frontdesk snapshot save backup.db --kubeconfig=$KUBECONFIG; stop_servers',
+    setup:
+      'start_server; frontdesk snapshot key > recovery.key; frontdesk snapshot save backup.db; stop_servers',
   },
   { names: ['kube-apiserver'], setup: 'frontdesk etcd' },
   {

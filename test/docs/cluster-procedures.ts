@@ -16,6 +16,7 @@ export const [serveA, serveB, serveC] = serveAll
   .split(/^(?=frontdesk)/m)
   .map((line) => line.trim());
 export const [removeC, addC, promoteC] = etcdGuide('Replace a member with etcdctl');
+export const [createRecoveryKey] = backupGuide('Create a recovery key');
 export const [takeSnapshot] = backupGuide('Take a snapshot');
 export const [restoreServer] = backupGuide('Restore a snapshot');
 const [recoverA] = clusterGuide('Recover from the loss of quorum');

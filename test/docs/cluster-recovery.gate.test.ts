@@ -1,6 +1,7 @@
 import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import {
   continueFromA,
+  createRecoveryKey,
   itRecovers,
   restoreCluster,
   serveA,
@@ -50,13 +51,13 @@ describeWithEtcd('procedures for a lost quorum', () => {
     'a cluster that has lost all its data is restored, and the watcher lists again',
     `${startThree}
     saved=$(acknowledged_writes)
-    ${takeSnapshot.replace('frontdesk-data', 'a')}
+    export KUBECONFIG=a/kubeconfig
+    ${createRecoveryKey}
+    ${takeSnapshot}
     wait_for_writes 10
     kill_server ''
     rm -r a b c
-    { ${restoreCluster}
-    } 2> warnings
-    grep 'a has no pki/' warnings
+    ${restoreCluster}
     check_client $saved`,
   );
 });

@@ -80,6 +80,31 @@ describeAsRoot('a restore into a volume', () => {
   );
 });
 
+describeAsRoot('a mounted member/', () => {
+  itRuns(
+    'makes a recovery refuse without a change, and its advice works',
+    `
+    start_server
+    kubectl create configmap saved
+    stop_servers
+    mkdir disk bound
+    mount -t tmpfs none disk
+    for directory in disk bound; do
+      cp -a frontdesk-data/member/. $directory
+      mount --bind $directory frontdesk-data/member
+      fails_with 'frontdesk-data/member is a mount point' frontdesk recover
+      [[ $(echo frontdesk-data/member*) == frontdesk-data/member ]]
+      umount frontdesk-data/member
+    done
+    mount --bind disk frontdesk-data/member
+    cp -RLp frontdesk-data new
+    frontdesk recover --data-dir=new
+    frontdesk serve --data-dir=new
+    kubectl --kubeconfig=new/kubeconfig get configmap saved`,
+    asRoot,
+  );
+});
+
 describeAsRoot('a full disk', () => {
   const smallDisk = 'mkdir frontdesk-data; mount -t tmpfs -o size=60m,mode=700 none frontdesk-data';
   const fillDisk = (file: string) =>

@@ -10,6 +10,7 @@ import {
   type ObjectHistoryDeps,
   revisionAtTimeReply,
 } from './object-history.js';
+import { snapshotPath } from '../filters/request-info.js';
 import { dumpReply } from '../flow-control/debug-dump.js';
 import type { FlowController } from '../flow-control/controller.js';
 import { inspectReply } from './inspect.js';
@@ -105,10 +106,12 @@ async function requireAdministrator(
 }
 
 const guardStoreRoute =
-  (route: StoreRoute, { changes, member, discloseCa }: NonResourceDeps): RouteHandler =>
+  (route: StoreRoute, deps: NonResourceDeps): RouteHandler =>
   async (context) => {
-    await requireAdministrator(context, changes, 'operate the store');
-    if (member) return route(context, member, { discloseCa });
+    // The authorization filter has checked a request for exactly this path as a snapshot.
+    if (context.info.path !== snapshotPath)
+      await requireAdministrator(context, deps.changes, 'operate the store');
+    if (deps.member) return route(context, deps.member, deps);
     throw badRequest('this server has no embedded store. With --etcd-servers, use etcdctl');
   };
 

@@ -6,6 +6,7 @@
 //   DELETE /store/v1/members?name=NAME                      removes a member
 //   GET    /store/v1/snapshot                               a snapshot, followed by its SHA-256
 //   GET    /store/v1/ca                                     the CA and its key, for a new member
+//   POST   /store/v1/recovery-key?publicKey=HEX&force=true  sets the recovery key
 import { createHash } from 'node:crypto';
 import { errorMessage } from '../../../runtime/text/error-message.js';
 import {
@@ -19,7 +20,10 @@ import {
 } from '../../../store/index.js';
 import { ApiError, badRequest } from '../../apimachinery/api-error.js';
 import type { KeyPair } from '../../pki/certificates.js';
+import { parsePublicRecoveryKey } from '../../pki/recovery-key.js';
+import { readRecoveryKey, writeRecoveryKey } from '../../storage/recovery-key-record.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
+import { snapshotPath } from '../filters/request-info.js';
 import type { Output, Reply, RequestContext } from '../request-context.js';
 import { jsonReply } from '../response/json-body.js';
 import { warningHeader } from '../response/util.js';
@@ -27,9 +31,11 @@ import { warningHeader } from '../response/util.js';
 export interface StoreRouteDeps {
   /** Returns the server's CA, or throws an ApiError if this request may not receive its key. */
   readonly discloseCa: (context: RequestContext) => KeyPair;
+  /** Throws an ApiError unless the caller may have the key of the server's CA. */
+  readonly authorizeRecoveryKey: (context: RequestContext) => void;
 }
 
-/** The caller must have checked that the user is an administrator. */
+/** The caller must have checked that the user is an administrator, or may save a snapshot. */
 export type StoreRoute = (
   context: RequestContext,
   member: MemberApi,
@@ -40,12 +46,15 @@ export const storeRoutes: readonly (readonly ['get' | 'post' | 'delete', string,
   ['get', '/store/v1/members', listMembers],
   ['post', '/store/v1/members', addMember],
   ['delete', '/store/v1/members', removeMember],
-  ['get', '/store/v1/snapshot', sendSnapshot],
+  ['get', snapshotPath, sendSnapshot],
+  ['post', '/store/v1/recovery-key', setRecoveryKey],
   ['get', '/store/v1/ca', (context, _, { discloseCa }) => jsonReply(context, discloseCa(context))],
 ];
 
-async function listMembers(context: RequestContext, { operations }: MemberApi): Promise<Reply> {
-  return jsonReply(context, await operations.status());
+async function listMembers(context: RequestContext, member: MemberApi): Promise<Reply> {
+  const status = await member.operations.status();
+  const { key } = await mapStoreErrors(readRecoveryKey(member.storeFor()));
+  return jsonReply(context, { ...status, recoveryKeyId: key?.id ?? null });
 }
 
 async function addMember(context: RequestContext, { operations }: MemberApi): Promise<Reply> {
@@ -81,6 +90,27 @@ function outcomeReply(context: RequestContext, outcome: ChangeOutcome): Reply {
 async function catchUp(member: MemberApi): Promise<void> {
   if (!member.hasLeader) throw new StoreError('no-leader');
   await member.storeFor().range({ key: Uint8Array.of(0) });
+}
+
+async function setRecoveryKey(
+  context: RequestContext,
+  member: MemberApi,
+  { authorizeRecoveryKey }: StoreRouteDeps,
+): Promise<Reply> {
+  authorizeRecoveryKey(context);
+  const key = parsePublicRecoveryKey(context.query.get('publicKey') ?? '');
+  if (!key) throw badRequest('publicKey must be an uncompressed point of P-256, in hexadecimal');
+  const store = member.storeFor();
+  await mapStoreErrors(catchUp(member));
+  const previous = await mapStoreErrors(readRecoveryKey(store));
+  const refuse = (reason: string): Reply => outcomeReply(context, { result: 'refused', reason });
+  if (previous.key && previous.key.id !== key.id && context.query.get('force') !== 'true')
+    return refuse(
+      `the cluster already has the recovery key ${previous.key.id}. If it is lost or compromised, replace it with --force. Earlier snapshots still need the old key`,
+    );
+  if (!(await mapStoreErrors(writeRecoveryKey(store, key, previous))))
+    return refuse('another request has just set a recovery key');
+  return outcomeReply(context, { result: 'done' });
 }
 
 async function sendSnapshot(context: RequestContext, member: MemberApi): Promise<Reply> {

@@ -5,13 +5,14 @@ import {
   type Attributes,
   type Authorizer,
   type Decision,
+  type ResourceAttributes,
 } from '../../auth/authorization/authorizer.js';
 import {
   nameFromFieldSelector,
   createLazySelectors,
 } from '../../auth/authorization/request-selectors.js';
 import type { RequestContext, Filter } from '../request-context.js';
-import { parseRequestInfo, type ResourceInfo } from './request-info.js';
+import { parseRequestInfo, snapshotPath, type ResourceInfo } from './request-info.js';
 
 export const authorize =
   (authorizer: Authorizer): Filter =>
@@ -49,12 +50,27 @@ export function authorizationAttributes(context: RequestContext): Attributes {
 }
 
 /**
+ * A snapshot has every Secret. As a URL with the verb get, it would be granted by the wildcard roles
+ * of monitoring tools, so it is authorized as a resource, with a verb of its own.
+ */
+const snapshots: ResourceAttributes = {
+  group: 'frontdesk',
+  version: 'v1',
+  plural: 'snapshots',
+  subresource: '',
+  namespace: '',
+  name: '',
+};
+
+/**
  * History endpoints are authorized like the current state: an object's history as a read of the
  * object, and the revision range as access to /api.
  */
 function nonResourceAttributes(context: RequestContext): Attributes {
   const { user, info } = context;
   const { verb, path } = info;
+  if (path === snapshotPath)
+    return { user, verb: 'save', resource: snapshots, path, waiter: context };
   if (path === '/inspect/v1/moment')
     return { user, verb, resource: undefined, path: '/api', waiter: context };
   const inspected = inspectedObject(context);

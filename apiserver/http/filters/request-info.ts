@@ -108,13 +108,15 @@ const readOnlyVerbs: ReadonlySet<string> = new Set(['get', 'list', 'watch', 'hea
 
 export const isReadOnlyRequest = ({ verb }: RequestInfo): boolean => readOnlyVerbs.has(verb);
 
+export const snapshotPath = '/store/v1/snapshot';
+
 export const testControlsPrefix = '/test-controls/';
 
 /** Long-running requests have no deadline and do not count as in flight. */
 export function isLongRunning(info: RequestInfo): boolean {
   if (info.type === 'path') {
     const { path, verb } = info;
-    const readsStore = path.startsWith('/inspect/') || path === '/store/v1/snapshot';
+    const readsStore = path.startsWith('/inspect/') || path === snapshotPath;
     return (readsStore && verb === 'get') || path.startsWith(testControlsPrefix);
   }
   if (info.verb === 'watch' || info.verb === 'proxy') return true;

@@ -1,5 +1,5 @@
-// Decides who receives this server's CA with its private key, which a joining member asks for. No
-// other private key ever leaves a server.
+// Decides who receives this server's CA with its private key, which a joining member asks for.
+// Otherwise, a private key leaves a server only sealed to the recovery key, in a snapshot.
 import { TLSSocket } from 'node:tls';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { isMaster } from '../../../apiserver/apimachinery/user-info.js';
@@ -15,23 +15,47 @@ const refuse = (message: string): ApiError => new ApiError(403, 'Forbidden', mes
  * The caller's certificate must come from this very CA, so that the key outlasts no credential that
  * can be revoked. That excludes the CAs of other members too: while members replace a stolen key one
  * after the other, the old key must not obtain the new one.
- * @throws ApiError 403 with the reason, which the joining member logs.
  */
-export function discloseCa(
+function mayHaveCaKey(
   { request: { socket }, impersonator }: RequestContext,
+  authenticator: Authenticator,
+  pki: Pki,
+): boolean {
+  const user =
+    socket instanceof TLSSocket ? authenticator.userCertifiedBy(pki.authority, socket) : undefined;
+  return user !== undefined && isMaster(user) && impersonator === undefined;
+}
+
+const requirement =
+  "a client certificate in system:masters from this server's CA, without a front proxy or impersonation";
+
+/** @throws ApiError 403 with the reason, which the joining member logs. */
+export function discloseCa(
+  context: RequestContext,
   config: Config,
   authenticator: Authenticator,
   pki: Pki,
 ): KeyPair {
-  const user =
-    socket instanceof TLSSocket ? authenticator.userCertifiedBy(pki.authority, socket) : undefined;
-  if (user === undefined || !isMaster(user) || impersonator !== undefined)
-    throw refuse(
-      "the CA is sent only for a client certificate in system:masters from this server's CA, without a front proxy or impersonation",
-    );
+  if (!mayHaveCaKey(context, authenticator, pki))
+    throw refuse(`the CA is sent only for ${requirement}`);
   if (config.store.peers.listenUrls.length === 0)
     throw refuse('a server without --listen-peer-urls does not send its CA');
   const ca = { certificate: pki.authority, key: pki.authorityKey };
   if (!isGeneratedCa(ca, caCommonName)) throw refuse('a CA that the operator supplied is not sent');
   return ca;
+}
+
+/**
+ * A recovery key obtains the CA's key from any later snapshot, so the same callers may set one.
+ * @throws ApiError 403
+ */
+export function authorizeRecoveryKey(
+  context: RequestContext,
+  authenticator: Authenticator,
+  pki: Pki,
+): void {
+  if (!mayHaveCaKey(context, authenticator, pki))
+    throw refuse(
+      `a recovery key is set only with ${requirement}. Use the kubeconfig in its data directory`,
+    );
 }

@@ -182,6 +182,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       store: handlerDeps.store,
       member: handlerDeps.node,
       discloseCa: handlerDeps.discloseCa,
+      authorizeRecoveryKey: handlerDeps.authorizeRecoveryKey,
       keyRoot: apiDeps.layout.root,
       apiPaths: () => apiPathsOf(servedGroups(resources, aggregated())),
     },

@@ -15,7 +15,7 @@ import type { ServerContext } from '../server-context.js';
 import type { ApiListener } from '../server-host.js';
 import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import { generatedKubeletClient } from '../certs/client-certificates.js';
-import { discloseCa } from '../certs/disclose-ca.js';
+import { authorizeRecoveryKey, discloseCa } from '../certs/disclose-ca.js';
 import { chooseConnectionLimits } from './connection-limits.js';
 import { createFlowControl } from './flow-control.js';
 import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
@@ -89,6 +89,9 @@ export async function serveApi(
     metrics,
     certificateMetrics: () => [certificateExpirationMetric(context, pki)],
     discloseCa: (request) => discloseCa(request, config, access.authenticator, pki),
+    authorizeRecoveryKey: (request) => {
+      authorizeRecoveryKey(request, access.authenticator, pki);
+    },
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(memory),
     proxy: proxyDeps(config, context, pki),

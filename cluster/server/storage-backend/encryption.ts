@@ -22,6 +22,8 @@ export interface Encryption {
    * a lesson applies to a new member only after that has joined.
    */
   readonly summarize: () => KeySummary;
+  /** Returns the configuration in use, with its secrets. */
+  readonly readText: () => string;
   /** Switches to another EncryptionConfiguration, as a reload of the file does. */
   readonly reconfigure: (text: string) => Promise<void>;
 }
@@ -67,6 +69,7 @@ export async function openEncryption(
   return {
     wrap,
     summarize: () => summarizeEncryptionConfig(current.contents),
+    readText: () => current.contents,
     reconfigure: async (contents) => {
       onChange({ ...current, keys: await readEncryptionConfig(contents) });
     },

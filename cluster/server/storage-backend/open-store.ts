@@ -64,6 +64,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     findOutage:
       noLeaderTimeout && (() => Promise.resolve(findMemberOutage(member, noLeaderTimeout))),
     node: member,
+    snapshots: member,
     inMemory: config.inMemory ? member : undefined,
     leadership: raftLeadership(member, clock),
     isShared: transport && (async () => (await member.cluster.members(false)).length > 1),

@@ -31,6 +31,8 @@ export interface OpenStore {
   readonly isExternal?: true;
   /** Undefined if the store is an external etcd. */
   readonly node: MemberApi | undefined;
+  /** Undefined if the store is an external etcd. */
+  readonly snapshots?: Pick<Member, 'snapshotSchedule' | 'sealSnapshots'>;
   /** Set only for an embedded member that can have peers. */
   readonly noLeaderTimeout?: Pick<NoLeaderTimeout, 'hasExpired'> | undefined;
   /** Undefined if no other server can write to the store, so that no change can be missed. */

@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import { expect, it } from '@jest/globals';
 import { testCluster } from '../../../cluster/testing/index.js';
 import { useFiles } from '../../support/use-files.js';
@@ -29,4 +30,74 @@ it('snapshot save replaces an empty file, and a whole, truncated or damaged snap
     writeFileSync('a.db', bytes);
     expect(await save('a.db')).toMatchObject({ code: 0 });
   }
+});
+
+it("snapshot save refuses to replace a bbolt file without a digest, such as etcd's database", async () => {
+  useFiles({});
+  await save('a.db');
+  writeFileSync('db', readFileSync('a.db').subarray(0, -32));
+  expect((await save('db')).stderr).toContain('db exists and is not a snapshot');
+});
+
+it('snapshot save without flags uses the kubeconfig of the other commands, or fails', async () => {
+  useFiles({});
+  process.env.KUBECONFIG = cluster.kubeconfigPath;
+  process.env.ETCDCTL_ENDPOINTS = '127.0.0.1:1';
+  expect(await runCli(['snapshot', 'save', 'a.db'])).toMatchObject({ code: 0, stderr: '' });
+  delete process.env.KUBECONFIG;
+  expect((await runCli(['snapshot', 'save', 'b.db'])).stderr).toContain('at 127.0.0.1:1');
+  delete process.env.ETCDCTL_ENDPOINTS;
+  delete process.env.KUBERNETES_SERVICE_HOST;
+  expect((await runCli(['snapshot', 'save', 'b.db'])).stderr).toContain('no kubeconfig at');
+});
+
+it.each([
+  ['snapshot', 'status'],
+  ['snapshot', 'restore'],
+  ['recover', '--from'],
+])('%s %s does not call a compressed snapshot damaged', async (...command) => {
+  useFiles({ 'a.zip': 'PK\x03\x04', 'a.age': 'age-encryption.org/v1' });
+  await save('a.db');
+  writeFileSync('a.gz', gzipSync(readFileSync('a.db')));
+  for (const file of ['a.gz', 'a.zip', 'a.age'])
+    expect((await runCli([...command, file])).stderr).toMatch(
+      /is not a snapshot: .*(decompress|extract) it first/,
+    );
+});
+
+it('snapshot restore adds a constant to the revision, unless --bump-revision is 0', async () => {
+  useFiles({});
+  await save('a.db');
+  const restore = (...flags) => runCli(['snapshot', 'restore', 'a.db', ...flags]);
+  const plain = await restore('--bump-revision=0');
+  const revision = Number(/revision (\d+) into/.exec(plain.stdout)[1]);
+  expect(revision).toBeLessThan(1e6);
+  const { stdout } = await restore('--data-dir=a');
+  expect(stdout).toContain(`revision ${revision + 1e9} into`);
+  expect(stdout).toContain('use frontdesk recover --from');
+  expect((await restore('--mark-compacted=false')).stderr).toContain('only --bump-revision=0');
+});
+
+it('snapshot key prints one line, replaces a key only with --force, and seals later snapshots', async () => {
+  useFiles({});
+  process.env.KUBECONFIG = cluster.kubeconfigPath;
+  const createKey = async (...flags) => {
+    const { stdout } = await runCli(['snapshot', 'key', ...flags]);
+    return /^frontdesk-recovery-key-(\w+)-\w+\n$/.exec(stdout)[1];
+  };
+  const status = async (...flags) => {
+    await save('a.db');
+    return runCli(['snapshot', 'status', 'a.db', ...flags]);
+  };
+  expect((await status()).stderr).toContain('It has no sealed keys');
+  const first = await createKey();
+  expect(await runCli(['snapshot', 'key'])).toMatchObject({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining(`already has the recovery key ${first}`),
+  });
+  expect((await status()).stderr).toContain(`sealed to the recovery key ${first}`);
+  const second = await createKey('--force');
+  expect(JSON.parse((await status('-w=json')).stdout).recoveryKeyId).toBe(second);
+  expect((await runCli(['member', 'list'])).stdout).toContain(`Recovery key: ${second}\n`);
 });

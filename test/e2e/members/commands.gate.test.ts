@@ -37,6 +37,7 @@ describe('a cluster of three', () => {
     expect(stdout.trimEnd().split('\n')).toEqual([
       expect.stringMatching(/^NAME +ROLE +STATE +PEER URL +VERSION +REVISION +DB SIZE +ALARMS$/),
       ...[a, b, c].map(rowOf),
+      'No recovery key: create one with frontdesk snapshot key.',
       '1 more member may fail.',
     ]);
   });
@@ -101,7 +102,9 @@ describe('a cluster of three', () => {
     expect(await a.run('member', 'remove', 'b')).toMatchObject(
       failure('that would end the quorum. First restart or remove c'),
     );
-    expect((await a.run('member', 'list')).stdout).toMatch(/c +follower +unreachable .*\nNo more/);
+    expect((await a.run('member', 'list')).stdout).toMatch(
+      /c +follower +unreachable [^]*\nNo more/,
+    );
   });
 
   it('after two lost disks, the members are listed, but none is replaced or removed', async () => {
@@ -116,19 +119,26 @@ describe('a cluster of three', () => {
   it.each([
     ['the API port', () => `--kubeconfig=${a.kubeconfig}`],
     ['the etcd API', () => `--endpoints=${a.clientUrl}`],
-  ])('without a quorum, snapshot save through %s warns and saves', async (port, flag) => {
-    await Promise.all([b.stop(), c.stop()]);
-    const file = join(cluster.root, `${port}.db`);
-    expect(await runCommand(['snapshot', 'save', file, flag()])).toMatchObject({
-      code: 0,
-      stdout: `Snapshot saved at ${file}\n`,
-      stderr: expect.stringMatching(
-        /^warning: no quorum has confirmed .* may lack acknowledged writes/,
-      ),
-    });
-    const { stdout } = await runCommand(['snapshot', 'status', file, '-w', 'json']);
-    expect(JSON.parse(stdout).totalKey).toBeGreaterThan(50);
-  });
+  ])(
+    'without a quorum, snapshot save through %s fails, and writes only a new file',
+    async (port, flag) => {
+      await Promise.all([b.stop(), c.stop()]);
+      const file = join(cluster.root, `${port}.db`);
+      expect(await runCommand(['snapshot', 'save', file, flag()])).toMatchObject({
+        code: 1,
+        stderr: expect.stringMatching(
+          /was saved, but no quorum has .* may lack acknowledged writes/,
+        ),
+      });
+      const { stdout } = await runCommand(['snapshot', 'status', file, '-w', 'json']);
+      expect(JSON.parse(stdout).totalKey).toBeGreaterThan(50);
+      const { ino } = fs.statSync(file);
+      expect(await runCommand(['snapshot', 'save', file, flag()])).toMatchObject(
+        failure('was not replaced, because no quorum'),
+      );
+      expect(fs.statSync(file).ino).toBe(ino);
+    },
+  );
 });
 
 function createCluster() {

@@ -1,6 +1,6 @@
 // Asks git what it would stage after frontdesk has written into a project.
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { expect, it, jest } from '@jest/globals';
 import { startCluster } from '../../../cluster/index.js';
 import { ignoreInGit } from '../../../runtime/files/git-ignore.js';
@@ -49,7 +49,7 @@ it('snapshots, and the directories that are restored from them, are hidden', asy
     snapshotDir: 'backups',
     snapshotInterval: '1h',
   });
-  await until(() => readdirSync('.').includes('backups'));
+  await until(() => existsSync('backups/.gitignore'));
   await cluster.stop();
   const file = `backups/${readdirSync('backups').find((name) => name.endsWith('.db'))}`;
   for (const args of [

@@ -45,7 +45,7 @@ const restoredBy = async (tool: 'etcdutl' | 'frontdesk', file: string): Promise<
   const dataDir = await mkdtemp(join(dir, 'restored-'));
   await rm(dataDir, { recursive: true });
   const args = ['snapshot', 'restore', file, '--data-dir', dataDir];
-  await ok(tool === 'etcdutl' ? etcdutl(args) : frontdesk(...args));
+  await ok(tool === 'etcdutl' ? etcdutl(args) : frontdesk(...args, '--bump-revision=0'));
   return dataDir;
 };
 
@@ -168,7 +168,7 @@ describeWithEtcd('migration between etcd and frontdesk', () => {
       const targets = await allocateTargets(join(dir, name), 3);
       for (const target of targets) {
         const args = ['snapshot', 'restore', snapshot, ...restoreFlags(target, targets)];
-        await ok(tool === 'etcdutl' ? etcdutl(args) : frontdesk(...args));
+        await ok(tool === 'etcdutl' ? etcdutl(args) : frontdesk(...args, '--bump-revision=0'));
       }
       const members = await launchAll(targets, program);
       started.push(...members);

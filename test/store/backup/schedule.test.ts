@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ let failure: Error | undefined;
 const failures: unknown[] = [];
 let backend = memoryBackend();
 
-async function takeSnapshot(): Promise<NodeSnapshot> {
+async function takeSnapshot(signal): Promise<NodeSnapshot> {
   if (failure) throw failure;
   revision++;
   const kv = { createRevision: revision, modRevision: revision, version: 1, lease: 0n };
@@ -35,19 +35,23 @@ async function takeSnapshot(): Promise<NodeSnapshot> {
       value: encodeKeyValue({ ...kv, key: bytes, value: bytes }),
     },
   ]);
-  return writeBackup(backend.view());
+  return writeBackup(backend.view(), { signal });
 }
 
-const schedule = (retention = 2): SnapshotScheduler =>
-  new SnapshotScheduler(
+function schedule(retention = 2, isEmpty = () => false): SnapshotScheduler {
+  const scheduler = new SnapshotScheduler(
     { intervalMs: 10 * minuteMs, directory: snapshots, retention },
     {
       clock,
       startRevision: revision,
       snapshot: takeSnapshot,
+      isEmpty,
       onFailed: (error) => failures.push(error),
     },
   );
+  scheduler.start();
+  return scheduler;
+}
 
 /** Advances the clock and resolves once the snapshot that became due has been attempted. */
 async function advance(running: SnapshotScheduler, minutes: number): Promise<void> {
@@ -98,6 +102,7 @@ describe('scheduled snapshots', () => {
     const found = await readBackupStatus(join(snapshots, files()[1] ?? ''));
     expect(found).toMatchObject({ revision: 4, totalKeys: 3 });
     expect(running.status()).toEqual({
+      intervalMs: 10 * minuteMs,
       lastSuccessMs: startMs + 20 * minuteMs,
       lastRevision: 4,
       lastSizeBytes: found.totalBytes + 32,
@@ -173,15 +178,50 @@ describe('scheduled snapshots', () => {
     expect(await takeAt(200, 3)).toEqual([101, 102, 103, 201, 202, 203]);
   });
 
-  it('finish the snapshot in progress when stopped', async () => {
+  it('abandon the snapshot in progress when stopped, without a failure or a partial file', async () => {
     const running = schedule();
     const taken = running.run();
     await running.stop();
     await taken;
-    expect(files()).toHaveLength(1);
     clock.advance(60 * minuteMs);
     await new Promise(setImmediate);
-    expect(files()).toHaveLength(1);
+    expect([files(), failures]).toEqual([[], []]);
+  });
+
+  it('wait until the store has data', async () => {
+    let isEmpty = true;
+    const running = schedule(2, () => isEmpty);
+    await running.run();
+    expect(running.status()).toMatchObject({ lastSuccessMs: undefined, failures: 0 });
+    isEmpty = false;
+    await advance(running, 1);
+    await running.stop();
+    expect(files()).toEqual(['snapshot-20261122T101600.250Z-r2.db']);
+  });
+
+  it('run ahead of the schedule only for a required revision that the last one lacks', async () => {
+    const running = schedule(5);
+    await advance(running, 0);
+    running.requireRevision(2);
+    clock.advance(minuteMs);
+    expect(revision).toBe(2);
+    // The first of these snapshots is still too old.
+    running.requireRevision(4);
+    await advance(running, 0);
+    await advance(running, 0);
+    clock.advance(minuteMs);
+    await running.stop();
+    expect([revision, files().length]).toEqual([4, 3]);
+  });
+
+  it('do not count a file that is ahead of the store as having a required revision', async () => {
+    mkdirSync(snapshots, { recursive: true });
+    writeFileSync(join(snapshots, 'snapshot-20261122T101400.000Z-r900.db'), '');
+    const running = schedule();
+    running.requireRevision(2);
+    await advance(running, 0);
+    await running.stop();
+    expect(running.status().lastRevision).toBe(2);
   });
 
   it('report the error when the directory cannot be created', async () => {

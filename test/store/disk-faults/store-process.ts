@@ -130,7 +130,8 @@ export class StoreProcess {
 
   restore(file, dataDir, wrapper = []) {
     const args = ['snapshot', 'restore', file, `--data-dir=${dataDir}`, ...this.memberFlags];
-    return run([...wrapper, ...frontdesk(...args)]);
+    // The workload compares revisions, and compacts at one that it has seen.
+    return run([...wrapper, ...frontdesk(...args, '--bump-revision=0')]);
   }
 }
 

@@ -12,7 +12,7 @@ export const forceRecover = (dataDir: string, from?: string) =>
       dataDir,
       from,
       isForced: true,
-      readClusterUid: () => undefined,
+      describeValue: () => ({}),
       onProgress: () => undefined,
       onWarning: () => undefined,
     },

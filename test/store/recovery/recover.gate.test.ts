@@ -61,8 +61,8 @@ const recover = (options = {}) =>
       dataDir,
       from: undefined,
       isForced: false,
-      readClusterUid: ({ key, value }) =>
-        Buffer.from(key).toString() === 'uid' ? Buffer.from(value).toString() : undefined,
+      describeValue: ({ key, value }) =>
+        Buffer.from(key).toString() === 'uid' ? { clusterUid: Buffer.from(value).toString() } : {},
       onProgress: () => undefined,
       onWarning: (text) => warnings.push(text),
       ...options,
@@ -202,7 +202,7 @@ describe('recoverDataDir', () => {
     expect((await forced.store.status()).alarms).toEqual(['CORRUPT']);
   });
 
-  it('warns of a snapshot that has no member in common with the directory', async () => {
+  it('warns of a snapshot that has no write in common with the directory', async () => {
     fs.rmSync(join(dataDir, 'member'), { recursive: true });
     await readStore();
     await recover({ from: snapshot });
@@ -319,6 +319,21 @@ describe('recoverDataDir changes nothing if', () => {
     const from = join(nodes.root, 'changed.db');
     fs.writeFileSync(from, change(fs.readFileSync(snapshot)));
     await expectRejection({ from }, message);
+  });
+
+  it('the snapshot has no keys', async () => {
+    const empty = await openMember({ onFatal: () => undefined });
+    onTestFinished(() => empty.close());
+    const from = join(nodes.root, 'empty.db');
+    await saveSnapshot(from, await empty.maintenance.snapshot());
+    await expectRejection({ from }, `${from} has no keys`);
+  });
+
+  it.each(['member', 'member/wal', 'member/snap'])('%s is a symbolic link', async (name) => {
+    const target = join(fs.mkdtempSync(join(nodes.root, 'disk-')), 'store');
+    fs.renameSync(join(dataDir, name), target);
+    fs.symlinkSync(target, join(dataDir, name));
+    await expectRejection({ isForced: true }, `${join(dataDir, name)} is a symbolic link`);
   });
 
   it('the database is damaged, and names the original file', async () => {

@@ -71,3 +71,27 @@ it('a malformed request is rejected', async () => {
     expect(json.message).toContain(message);
   }
 });
+
+it('RBAC grants a snapshot only through the verb save, which grants no other route of the store', async () => {
+  const server = await start();
+  const roles = {
+    reader: [
+      { apiGroups: ['*'], resources: ['*'], verbs: ['get', 'list', 'watch'] },
+      { nonResourceURLs: ['*'], verbs: ['*'] },
+    ],
+    backup: [{ apiGroups: ['frontdesk'], resources: ['snapshots'], verbs: ['save'] }],
+  };
+  for (const [name, rules] of Object.entries(roles)) {
+    await server.post(`${rbac}/clusterroles`, { metadata: { name }, rules });
+    await server.post(`${rbac}/clusterrolebindings`, binding(name, name));
+  }
+  const codeOf = async (user, path, method = 'GET') =>
+    (await server.request(path, { method, headers: { 'Impersonate-User': user } })).code;
+  await until(async () => (await codeOf('backup', '/store/v1/snapshot')) === 200);
+  expect(await codeOf('reader', '/api/v1/secrets')).toBe(200);
+  for (const path of ['/store/v1/snapshot', '/store/v1/snapshot/', '/store/v1/%73napshot'])
+    expect([path, await codeOf('reader', path)]).toEqual([path, 403]);
+  for (const path of ['/store/v1/members', '/store/v1/ca', '/api/v1/secrets'])
+    expect([path, await codeOf('backup', path)]).toEqual([path, 403]);
+  expect(await codeOf('backup', '/store/v1/recovery-key', 'POST')).toBe(403);
+});

@@ -8,6 +8,10 @@ import {
   createServerCertificate,
 } from '../../../../apiserver/pki/certificates.js';
 import { caCommonName, validity } from '../../../../apiserver/pki/pki.js';
+import { generateRecoveryKey, unsealKeys } from '../../../../apiserver/pki/recovery-key.js';
+import { openBbolt } from '../../../../store/backup/bbolt-reader.js';
+import { openBytes } from '../../../../store/backup/byte-source.js';
+import { readSealedKeys } from '../../../../store/backup/sealed-keys.js';
 import { systemTimeMs } from '../../../../runtime/time/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { itNeeding } from '../../../support/needing.js';
@@ -17,6 +21,8 @@ import { until } from '../../../support/until.js';
 import { useFiles } from '../../../support/use-files.js';
 
 const path = '/store/v1/ca';
+const recoveryKey = generateRecoveryKey();
+const recoveryKeyPath = `/store/v1/recovery-key?publicKey=${recoveryKey.publicKey}`;
 const masters = ['system:masters'];
 const period = validity(systemTimeMs(), 100);
 const ownCa = createCa(caCommonName, period);
@@ -78,6 +84,8 @@ it('only a certificate in system:masters from the same CA receives its key', asy
     await until(async () => (await server.request('/api/v1/secrets', options)).code === 200);
     const { code, text } = await server.request(path, options);
     expect([caller, code, text.includes('PRIVATE KEY')]).toEqual([caller, 403, false]);
+    const keyResponse = await server.request(recoveryKeyPath, { ...options, method: 'POST' });
+    expect([caller, keyResponse.code]).toEqual([caller, 403]);
   }
   expect((await server.request(path, { asAdmin: false })).code).toBe(403);
   expect((await server.request(path)).json).toEqual(ownCa);
@@ -101,6 +109,11 @@ itNeeding('openssl', spawnSync('openssl', ['version']).status === 0)(
       code: 403,
       message: 'a CA that the operator supplied is not sent',
     });
+    await server.request(recoveryKeyPath, { method: 'POST' });
+    const { body } = await server.request('/store/v1/snapshot');
+    const sealed = readSealedKeys(openBbolt(openBytes('snapshot', body)));
+    const keys = await unsealKeys(sealed, recoveryKey);
+    expect([keys.ca, typeof keys.serviceAccountKey]).toEqual([undefined, 'string']);
   },
 );
 

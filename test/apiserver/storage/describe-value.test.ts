@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { readClusterUid } from '../../../apiserver/storage/cluster-uid.js';
+import { describeValue } from '../../../apiserver/storage/describe-value.js';
 
 const uid = '6f1c1f0e-8a57-4c5b-9d3e-2b7a4c9e1d20';
 const json = (kind) => JSON.stringify({ kind, metadata: { name: 'kube-system', uid } });
@@ -11,6 +11,8 @@ it.each([
   ['an encrypted value', '/registry/namespaces/kube-system', 'k8s:enc:aesgcm:v1:a:x', undefined],
   ['another Namespace', '/registry/namespaces/shop', json('Namespace'), undefined],
   ['another kind', '/registry/secrets/namespaces/kube-system', json('Secret'), undefined],
-])('readClusterUid reads only the UID of kube-system: %s', (_, key, value, expected) => {
-  expect(readClusterUid({ key: Buffer.from(key), value: Buffer.from(value) })).toBe(expected);
+])('describeValue reads only the UID of kube-system: %s', (_, key, value, expected) => {
+  expect(describeValue({ key: Buffer.from(key), value: Buffer.from(value) }).clusterUid).toBe(
+    expected,
+  );
 });

@@ -1,0 +1,189 @@
+// Decides what `frontdesk recover` does about the server's keys: which ones it restores from the
+// snapshot, which are missing, and whether that is a reason to refuse. It never overwrites a key.
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
+import { listEncryptionKeys } from '../../apiserver/encryption/encryption-config.js';
+import { readFileIfExists, savePair, writePrivate } from '../../apiserver/pki/pki.js';
+import {
+  parseRecoveryKeys,
+  unsealKeys,
+  type RecoveryKey,
+  type ServerKeys,
+} from '../../apiserver/pki/recovery-key.js';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+import { ensureDirectory, type RecoveryPlan, type RecoverySource } from '../../store/index.js';
+
+export interface RecoveryKeyFile {
+  readonly path: string;
+  readonly keys: readonly RecoveryKey[];
+}
+
+export interface KeyPlanOptions {
+  readonly dataDir: string;
+  readonly from: string;
+  readonly keyFile: RecoveryKeyFile | undefined;
+}
+
+export interface KeyPlan extends RecoveryPlan {
+  readonly warnings: readonly string[];
+  /** The file to which `writeFiles` writes the snapshot's encryption configuration. */
+  readonly encryptionConfigPath?: string | undefined;
+}
+
+/** No error repeats the argument or the content, because either may be a key. */
+export function readRecoveryKeyFile(path: string): RecoveryKeyFile {
+  if (parseRecoveryKeys(Buffer.from(path)).length > 0)
+    throw new Error('--recovery-key takes a file. Save the key in one, and name that');
+  const keys = parseRecoveryKeys(readFileSync(path));
+  if (keys.length > 0) return { path, keys };
+  throw new Error(
+    `${path} is damaged, or is not a recovery key. It must have the whole line that frontdesk snapshot key printed, which starts with frontdesk-recovery-key-`,
+  );
+}
+
+/** @throws Error if the recovery key does not open the snapshot, which --force does not override. */
+export async function planKeys(source: RecoverySource, options: KeyPlanOptions): Promise<KeyPlan> {
+  const { keyFile, from } = options;
+  if (keyFile === undefined) return planWithoutKey(source, options);
+  const { sealedKeys } = source;
+  if (sealedKeys === undefined)
+    throw new Error(
+      `${from} has no sealed keys. Name a snapshot that was taken after frontdesk snapshot key, or repeat without --recovery-key`,
+    );
+  const key = keyFile.keys.find(({ id }) => id === sealedKeys.recoveryKeyId);
+  if (key === undefined)
+    throw new Error(
+      `${from} needs the recovery key ${sealedKeys.recoveryKeyId}, but ${keyFile.path} has ${keyFile.keys.map(({ id }) => id).join(' and ')}. ` +
+        'The snapshot is from another cluster, or from before or after a replacement of the key. Check --from and --recovery-key',
+    );
+  const keys = await unsealKeys(sealedKeys, key).catch((cause: unknown) => {
+    throw new Error(`the sealed keys of ${from} cannot be opened: ${errorMessage(cause)}`, {
+      cause,
+    });
+  });
+  return planRestoredKeys(source, keys, options);
+}
+
+const hasCa = (dataDir: string): boolean => existsSync(join(dataDir, 'pki', 'ca.key'));
+
+function planWithoutKey(source: RecoverySource, { dataDir, from }: KeyPlanOptions): KeyPlan {
+  const { sealedKeys, encryptionKeys, replaced } = source;
+  const keyAdvice =
+    sealedKeys && `repeat with --recovery-key and the key ${sealedKeys.recoveryKeyId}`;
+  const warnings: string[] = [];
+  const objections: string[] = [];
+  if (!hasCa(dataDir))
+    warnings.push(
+      `${dataDir} has no CA. To keep existing kubeconfigs valid, ${keyAdvice ?? 'copy pki/ from a backup or another member'} ` +
+        'before you start the server. Otherwise, it creates a new CA, and users and --join need its new kubeconfig',
+    );
+  const ownKeys = replaced?.encryptionKeys ?? [];
+  const missing = encryptionKeys.filter((name) => !ownKeys.includes(name));
+  if (missing.length > 0) {
+    const need = `${from} has values that only the encryption key ${missing.join(' and ')} can read`;
+    warnings.push(`${need}, so the file of --encryption-provider-config must have it`);
+    // A machine that has kept its files probably has its configuration too, unless that has changed.
+    const isNewMachine = replaced?.isSameCluster !== true && !hasCa(dataDir);
+    const newKeys = ownKeys.filter((name) => !encryptionKeys.includes(name));
+    const remedy =
+      (keyAdvice ? `To restore the key from the snapshot, ${keyAdvice}. ` : '') +
+      'If your encryption configuration has the key, use --force';
+    if (newKeys.length > 0)
+      objections.push(
+        `${need}, but the data in ${dataDir} uses ${newKeys.join(' and ')}. ${remedy}`,
+      );
+    else if (isNewMachine && sealedKeys)
+      objections.push(`${need}, and existing kubeconfigs need its CA. ${remedy}`);
+  }
+  return { objections, warnings, writeFiles: () => Promise.resolve([]) };
+}
+
+async function planRestoredKeys(
+  { encryptionKeys, replaced }: RecoverySource,
+  keys: ServerKeys,
+  { dataDir, from }: KeyPlanOptions,
+): Promise<KeyPlan> {
+  const { ca, encryptionConfig } = keys;
+  const pki = join(dataDir, 'pki');
+  const warnings: string[] = [];
+  const objections: string[] = [];
+  const ownCaKey = await readFileIfExists(join(pki, 'ca.key'));
+  if (ca === undefined && ownCaKey === undefined)
+    warnings.push(
+      `${from} lacks the CA, because you supplied that. To keep existing kubeconfigs valid, copy its ca.crt and ca.key to ${pki} before you start the server`,
+    );
+  if (ca !== undefined && ownCaKey !== undefined && ownCaKey !== ca.key) {
+    const conflict =
+      `${pki} has another CA than ${from}, and a recovery never overwrites a key. ` +
+      `For the snapshot's kubeconfigs to work, move ${pki} aside and repeat`;
+    warnings.push(conflict);
+    // A cluster that has replaced its CA since the snapshot must not return to a compromised one.
+    if (replaced?.isSameCluster !== true) objections.push(`${conflict}. --force keeps that CA`);
+  }
+  const configured = encryptionConfig === undefined ? [] : listEncryptionKeys(encryptionConfig);
+  const missing = encryptionKeys.filter((name) => !configured.includes(name));
+  if (missing.length > 0)
+    warnings.push(
+      `the server that took ${from} lacked the encryption key ${missing.join(' and ')}, so the values that it encrypts stay unreadable until you add it`,
+    );
+  const config =
+    encryptionConfig === undefined
+      ? undefined
+      : { text: encryptionConfig, path: await chooseConfigPath(encryptionConfig, dataDir) };
+  return {
+    objections,
+    warnings,
+    encryptionConfigPath: config?.path,
+    // The configuration goes first, because its directory may turn out not to be writable.
+    writeFiles: async () => [
+      ...(config ? await writeConfig(config) : []),
+      ...(await writePki(keys, dataDir)),
+    ],
+  };
+}
+
+/** The file goes into the working directory, because a data directory must not reveal its own keys. */
+async function chooseConfigPath(text: string, dataDir: string): Promise<string> {
+  if ((realpathSync('.') + sep).startsWith(realpathSync(dataDir) + sep))
+    throw new Error(
+      `the encryption configuration is written to the working directory, and must not be stored with the data. Repeat this outside ${resolve(dataDir)}`,
+    );
+  for (let count = 1; ; count++) {
+    const path = resolve(`recovered-encryption${count === 1 ? '' : `-${count}`}.yaml`);
+    if (((await readFileIfExists(path)) ?? text) === text) return path;
+  }
+}
+
+async function writeConfig({ path, text }: Record<'path' | 'text', string>): Promise<string[]> {
+  if (existsSync(path)) return [];
+  await writePrivate(path, text, { flush: true }).catch((cause: unknown) => {
+    throw new Error(
+      `cannot write ${path}. Repeat this in a writable directory: ${errorMessage(cause)}`,
+      { cause },
+    );
+  });
+  ignoreInGit('.', writtenNames.recoveredEncryption);
+  return [path];
+}
+
+/** Writes the keys that the directory lacks, and resolves to the new paths. */
+async function writePki(keys: ServerKeys, dataDir: string): Promise<readonly string[]> {
+  const pki = join(dataDir, 'pki');
+  const created = existsSync(pki) ? [] : [pki];
+  ensureDirectory(pki);
+  for (const [name, pair] of Object.entries({ ca: keys.ca, 'front-proxy-ca': keys.frontProxyCa })) {
+    const certificatePath = join(pki, `${name}.crt`);
+    const keyPath = join(pki, `${name}.key`);
+    if (pair === undefined || existsSync(keyPath)) continue;
+    await savePair(certificatePath, keyPath, pair);
+    created.push(certificatePath, keyPath);
+  }
+  const signingKeyPath = join(pki, 'service-account.key');
+  if (keys.serviceAccountKey !== undefined && !existsSync(signingKeyPath)) {
+    await writePrivate(signingKeyPath, keys.serviceAccountKey, { flush: true });
+    created.push(signingKeyPath);
+  }
+  ignoreInGit(dataDir, writtenNames.pki);
+  return created;
+}

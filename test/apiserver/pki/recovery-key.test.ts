@@ -1,0 +1,58 @@
+import { expect, it } from '@jest/globals';
+import {
+  formatRecoveryKey,
+  generateRecoveryKey,
+  parsePublicRecoveryKey,
+  parseRecoveryKeys,
+  sealKeys,
+  unsealKeys,
+} from '../../../apiserver/pki/recovery-key.js';
+
+const [key, other] = [generateRecoveryKey(), generateRecoveryKey()];
+const line = formatRecoveryKey(key);
+const utf16 = (text) => Buffer.from(text, 'utf16le');
+
+it.each([
+  ['CRLF', `${line}\r\n`],
+  ['a byte order mark', `\ufeff${line}`],
+  ['UTF-16LE', utf16(`\ufeff${line}\r\n`)],
+  ['UTF-16BE', utf16(`\ufeff${line}\r\n`).swap16()],
+  ['UTF-16 without a mark', utf16(line)],
+  ['blanks', `\n \t\u00a0${line} \n\n`],
+  ['a wrapped line', `${line.slice(0, 80)}\r\n  ${line.slice(80)}`],
+  ['capital letters', line.toUpperCase()],
+  ['a note', `# production\n"${line}"\nFrom now on, snapshots carry`],
+])('parseRecoveryKeys reads a file with %s', (_, content) => {
+  expect(parseRecoveryKeys(Buffer.from(content))).toEqual([key]);
+});
+
+it('parseRecoveryKeys reads every key of a file', () => {
+  const file = Buffer.from(`${line}\n${formatRecoveryKey(other)}\n`);
+  expect(parseRecoveryKeys(file)).toEqual([key, other]);
+});
+
+it('parseRecoveryKeys rejects a line with any one character changed or missing', () => {
+  const damaged = Array.from(line, (character, at) => [
+    line.slice(0, at) + (character === '0' ? '1' : '0') + line.slice(at + 1),
+    line.slice(0, at) + line.slice(at + 1),
+  ]).flat();
+  damaged.push(formatRecoveryKey({ ...key, privateKey: 'f'.repeat(64) }));
+  expect(damaged.flatMap((text) => parseRecoveryKeys(Buffer.from(text)))).toEqual([]);
+});
+
+it('parsePublicRecoveryKey accepts only a point of the curve', () => {
+  expect(parsePublicRecoveryKey(key.publicKey)).toEqual({ id: key.id, publicKey: key.publicKey });
+  for (const text of ['', key.privateKey, `04${'1'.repeat(128)}`])
+    expect(parsePublicRecoveryKey(text)).toBeUndefined();
+});
+
+it('sealed keys open only with their recovery key, and only unchanged', async () => {
+  const keys = { encryptionConfig: 'secret' };
+  const sealed = await sealKeys(keys, parsePublicRecoveryKey(key.publicKey));
+  expect(await unsealKeys(sealed, key)).toEqual(keys);
+  await expect(unsealKeys(sealed, other)).rejects.toThrow('decryption operation failed');
+  const parts = sealed.ciphertext.split('.');
+  parts[3] = (parts[3].startsWith('A') ? 'B' : 'A') + parts[3].slice(1);
+  const changed = { ...sealed, ciphertext: parts.join('.') };
+  await expect(unsealKeys(changed, key)).rejects.toThrow('decryption operation failed');
+});

@@ -1,0 +1,32 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { onTestFinished } from '../../support/cleanup.js';
+import { until } from '../../support/until.js';
+import { TestNodes } from './test-nodes.js';
+
+it('a member without a quorum takes no scheduled snapshot, and keeps the confirmed one', async () => {
+  const nodes = new TestNodes();
+  onTestFinished(() => nodes.close());
+  await nodes.bootstrap('a', 'b');
+  await nodes.stop('a');
+  const directory = join(nodes.root, 'snapshots');
+  const failures = [];
+  const a = await nodes.start('a', {
+    snapshots: { directory, intervalMs: 1000, retention: 1 },
+    onSnapshotFailed: (error) => failures.push(error.code),
+  });
+  const put = { type: 'put', key: Buffer.from('key'), value: Buffer.from('value') };
+  await a.store.txn({ compare: [], success: [put], failure: [] });
+  const saved = () => a.metrics().find(({ name }) => name === 'frontdesk_snapshot_last_revision');
+  const before = JSON.stringify(saved());
+  a.snapshotSchedule.start();
+  await until(() => JSON.stringify(saved()) !== before);
+  await nodes.stop('b');
+  await until(() => failures.length > 0);
+  const files = readdirSync(directory);
+  await until(() => failures.length > 2);
+  expect(failures.at(-1)).toBe('no-leader');
+  expect(readdirSync(directory)).toEqual(files);
+  expect(files.filter((name) => name.endsWith('.db'))).toHaveLength(1);
+});
