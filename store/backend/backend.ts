@@ -169,9 +169,10 @@ export function encodeCounter(value: number): Uint8Array {
   return bytes;
 }
 
+/** A DataView would need `bytes.buffer`, which V8 must first allocate for a short array. */
 export function readCounter(bytes: Uint8Array, offset = 0): number {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const value = view.getUint32(offset) * two32 + view.getUint32(offset + 4);
+  let value = 0;
+  for (let at = offset; at < offset + 8; at++) value = value * 256 + (bytes[at] ?? NaN);
   assert(Number.isSafeInteger(value), 'counter out of range');
   return value;
 }

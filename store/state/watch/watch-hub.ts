@@ -7,29 +7,15 @@ import { setImmediate } from 'node:timers';
 import { StoreError } from '../../errors.js';
 import type { WatchEvent, WatchQuery } from '../../kv.js';
 import { IntervalTree } from './interval-tree.js';
-import type { Keyspace, RevisionChanges } from '../mvcc/keyspace.js';
+import type { RevisionChanges } from '../mvcc/keyspace.js';
 import { PrevKvCache } from './prev-kv-cache.js';
 import type { KeyChange } from '../mvcc/recent-revisions.js';
-import { ReplayCache } from './replay-cache.js';
-import { parseRevisionKey, encodeRevisionKey } from '../mvcc/revision.js';
-import { inRange } from '../../backend/sorted-map.js';
-import type { Backend } from '../../backend/backend.js';
+import { ReplayLoop, type WatchedState } from './replay-loop.js';
 import { Watcher, type WatcherLimits, type StoreWatcherSource } from './watcher.js';
 import type { Incremental } from '../../../runtime/scheduler/incremental.js';
 
-/** These limits keep one replay step to a few milliseconds. */
-const maxReplayEntries = 2_000;
-const maxReplayBytes = 4 * 2 ** 20;
-/** The work units for matching one change against watchers, and for advancing one revision. */
+/** The work units for matching one change against the watchers. */
 const offerWork = 6;
-const revisionWork = 20;
-
-export interface WatchedState {
-  readonly keyspace: Keyspace;
-  readonly backend: Backend;
-  /** Watches that start below this revision fail with 'compacted'. */
-  readonly compaction: { readonly revision: number };
-}
 
 export class WatchHub implements StoreWatcherSource {
   #state: WatchedState;
@@ -40,7 +26,7 @@ export class WatchHub implements StoreWatcherSource {
   readonly #byRange = new IntervalTree<Watcher>();
   readonly #awaitingProgress = new Set<Watcher>();
   readonly #previous = new PrevKvCache();
-  readonly #replayed = new ReplayCache();
+  readonly #replay: ReplayLoop;
   #progressScheduled = false;
   /** True while a revision is partially offered. No watcher may become synced during that time. */
   #isPublishing = false;
@@ -49,6 +35,12 @@ export class WatchHub implements StoreWatcherSource {
   constructor(state: WatchedState, limits: WatcherLimits & { readonly maxWatchers: number }) {
     this.#state = state;
     this.#limits = limits;
+    this.#replay = new ReplayLoop(state, {
+      previous: this.#previous,
+      onCaughtUp: (watcher) => {
+        this.#sync(watcher);
+      },
+    });
   }
 
   get revision(): number {
@@ -124,14 +116,7 @@ export class WatchHub implements StoreWatcherSource {
   }
 
   replay(watcher: Watcher): void {
-    const compactRevision = this.#state.compaction.revision;
-    if (watcher.position < Math.max(0, compactRevision)) {
-      watcher.end(new StoreError('compacted', { compactRevision: Math.max(0, compactRevision) }));
-      return;
-    }
-    if (watcher.position >= this.#state.keyspace.recent.first) this.#replayRecent(watcher);
-    else this.#replayBackend(watcher);
-    if (watcher.position > this.#state.keyspace.revision) this.#sync(watcher);
+    this.#replay.add(watcher);
   }
 
   awaitProgress(watcher: Watcher): void {
@@ -153,6 +138,7 @@ export class WatchHub implements StoreWatcherSource {
 
   remove(watcher: Watcher): void {
     if (watcher.isSynced) this.unsync(watcher);
+    this.#replay.delete(watcher);
     this.#all.get(watcher)?.();
     this.#all.delete(watcher);
     this.#awaitingProgress.delete(watcher);
@@ -165,27 +151,17 @@ export class WatchHub implements StoreWatcherSource {
   install(state: WatchedState): void {
     const next = this.#state.keyspace.revision + 1;
     this.#state = state;
+    this.#replay.install(state);
     this.#isPublishing = false;
     for (const watcher of [...this.#all.keys()]) {
       watcher.discardOffered();
       if (watcher.isSynced) {
         this.unsync(watcher);
-        watcher.position = Math.max(next, watcher.startRevision);
+        watcher.position = { revision: Math.max(next, watcher.startRevision), sub: 0 };
       }
-      if (watcher.isWaiting) this.#resume(watcher);
+      if (watcher.isWaiting) this.#replay.add(watcher);
       else watcher.wake();
     }
-  }
-
-  /** Replays history for a watcher with a waiting consumer, until it has an event or is synced. */
-  #resume(watcher: Watcher): void {
-    if (this.#isClosed || !isBehind(watcher)) return;
-    this.replay(watcher);
-    if (isBehind(watcher)) {
-      setImmediate(() => {
-        this.#resume(watcher);
-      });
-    } else if (this.#awaitingProgress.size > 0) this.#scheduleProgress();
   }
 
   /** Ends every watch with 'stopped'. */
@@ -194,10 +170,12 @@ export class WatchHub implements StoreWatcherSource {
     for (const watcher of [...this.#all.keys()]) watcher.end(new StoreError('stopped'));
   }
 
-  /** Makes a watcher synced. During a publish it stays unsynced, and tries again later. */
+  /** Makes a watcher synced. During a publish it stays unsynced, and the replay tries again. */
   #sync(watcher: Watcher): void {
     if (this.#isPublishing) return;
     watcher.isSynced = true;
+    this.#replay.delete(watcher);
+    if (this.#awaitingProgress.has(watcher)) this.#scheduleProgress();
     if (!watcher.isSingleKey) {
       this.#byRange.add(watcher.range, watcher);
       return;
@@ -206,69 +184,6 @@ export class WatchHub implements StoreWatcherSource {
     const watchers = this.#byKey.get(start);
     if (watchers) watchers.add(watcher);
     else this.#byKey.set(start, new Set([watcher]));
-  }
-
-  /**
-   * Replays from memory. If a revision exceeds the budget, the watcher keeps its partial progress.
-   */
-  #replayRecent(watcher: Watcher): void {
-    const { revision: current, recent, sliceBudget } = this.#state.keyspace;
-    this.#previous.takeWork();
-    for (let work = 0; watcher.position <= current && watcher.hasCapacity; work += revisionWork) {
-      const revision = watcher.position;
-      const changes = recent.changes(revision) ?? [];
-      for (let sub = watcher.positionSub; sub < changes.length; sub++) {
-        const change = changes[sub];
-        if (work > sliceBudget) {
-          watcher.positionSub = sub;
-          return;
-        }
-        if (change && inRange(watcher.range, change.key)) watcher.offer(change, revision);
-        work += offerWork + this.#previous.takeWork();
-      }
-      watcher.position++;
-      watcher.positionSub = 0;
-      watcher.deliver(revision);
-    }
-  }
-
-  /** Replays from the backend, which has every revision that was evicted from memory. */
-  #replayBackend(watcher: Watcher): void {
-    const { recent, sliceBudget } = this.#state.keyspace;
-    const recentFirst = recent.first;
-    let entryCount = 0;
-    let bytes = 0;
-    let work = 0;
-    this.#previous.takeWork();
-    const start = encodeRevisionKey(watcher.position, watcher.positionSub);
-    for (const entry of this.#state.backend.scan('key', start)) {
-      const { main, sub } = parseRevisionKey(entry.key);
-      if (main > watcher.position) {
-        watcher.deliver(watcher.position);
-        watcher.position = Math.min(main, recentFirst);
-        watcher.positionSub = 0;
-        const isFull =
-          entryCount >= maxReplayEntries || bytes >= maxReplayBytes || work > sliceBudget;
-        const isEnough = isFull || !watcher.hasCapacity;
-        if (main >= recentFirst || isEnough) return;
-      } else if (
-        entryCount >= 2 * maxReplayEntries ||
-        bytes >= 2 * maxReplayBytes ||
-        work > 2 * sliceBudget
-      ) {
-        // A step normally ends between revisions. At twice the limits, it ends within one.
-        watcher.positionSub = sub;
-        return;
-      }
-      entryCount++;
-      bytes += entry.value.length;
-      const event = this.#replayed.decode(entry);
-      if (inRange(watcher.range, event.key)) watcher.offer(event, main);
-      work += this.#previous.takeWork();
-    }
-    watcher.deliver(watcher.position);
-    watcher.position = recentFirst;
-    watcher.positionSub = 0;
   }
 
   #scheduleProgress(): void {
@@ -285,8 +200,6 @@ export class WatchHub implements StoreWatcherSource {
     });
   }
 }
-
-const isBehind = (watcher: Watcher): boolean => watcher.isWaiting && !watcher.isSynced;
 
 function endOnAbort(watcher: Watcher, signal: AbortSignal): () => void {
   const abort = (): void => {

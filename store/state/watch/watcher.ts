@@ -1,14 +1,13 @@
 // One watch: a bounded queue of complete revisions between the WatchHub and a consumer. A synced
 // watcher is offered each new revision. A watcher is unsynced if it started in the past or its
-// queue overflowed. Whenever its queue is empty, it then replays history from `position` until it
-// has caught up.
+// queue overflowed. Whenever its queue is empty, the ReplayLoop then refills it from `position`,
+// until it has caught up.
 import assert from 'node:assert/strict';
-import { setImmediate } from 'node:timers';
-import type { StoreError } from '../../errors.js';
 import type { WatchBatch, WatchEvent, WatchQuery } from '../../kv.js';
 import type { PollableWatch } from '../../member-api.js';
 import { isSingleKey, toStringRange, type StringRange } from '../../backend/sorted-map.js';
 import type { KeyChange } from '../mvcc/recent-revisions.js';
+import type { HistoryPosition } from './history-page.js';
 
 export interface WatcherLimits {
   readonly maxQueueBatches: number;
@@ -24,7 +23,8 @@ export interface StoreWatcherSource {
   /** The current revision. Synced watchers have been offered everything up to it. */
   readonly revision: number;
   /**
-   * Fills the queue from history, advances the position, and syncs the watcher if it has caught up.
+   * Fills the queue from history, now or later, until it is full or the watcher has caught up and
+   * is synced.
    */
   replay(watcher: Watcher): void;
   /** Requests a progress notification for a watcher that has no events to deliver. */
@@ -38,7 +38,7 @@ export interface StoreWatcherSource {
 /** A call to next() that is waiting for a batch. */
 interface Pull {
   readonly resolve: (result: IteratorResult<WatchBatch, undefined>) => void;
-  readonly reject: (error: StoreError) => void;
+  readonly reject: (error: Error) => void;
 }
 
 const finished: IteratorResult<WatchBatch, undefined> = { done: true, value: undefined };
@@ -49,10 +49,8 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   readonly startRevision: number;
   readonly wantsProgress: boolean;
   isSynced = false;
-  /** While unsynced, the first revision that has not been queued. */
-  position: number;
-  /** The first sub-revision of `position` that has not been offered. */
-  positionSub = 0;
+  /** While unsynced, the first change that has not been offered. */
+  position: HistoryPosition;
   /** The last revision delivered to the consumer. */
   reported: number;
   readonly #query: WatchQuery;
@@ -63,8 +61,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   #events: WatchEvent[] = [];
   #pull: Pull | undefined;
   #notify: (() => void) | undefined;
-  #isContinuing = false;
-  #end: { readonly error: StoreError | undefined } | undefined;
+  #end: { readonly error: Error | undefined } | undefined;
 
   constructor(query: WatchQuery, start: number, limits: WatcherLimits, source: StoreWatcherSource) {
     this.#query = query;
@@ -74,7 +71,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
     this.isSingleKey = isSingleKey(this.range);
     this.startRevision = start;
     this.wantsProgress = query.progress ?? false;
-    this.position = start;
+    this.position = { revision: start, sub: 0 };
     this.reported = start - 1;
   }
 
@@ -93,28 +90,17 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
 
   async next(): Promise<IteratorResult<WatchBatch, undefined>> {
     assert(!this.#pull, 'a watch is read by one consumer');
-    for (;;) {
-      const batch = this.#queue.shift();
-      if (batch) return this.#emit(batch);
-      if (this.#end?.error) throw this.#takeError(this.#end.error);
-      if (this.#end) return finished;
-      if (this.isSynced) return this.#wait();
-      this.#source.replay(this);
-      // Yield, so that a long history without matches does not block the event loop.
-      if (this.#needsMoreHistory) await new Promise(setImmediate);
-    }
+    const batch = this.take();
+    if (batch) return { done: false, value: batch };
+    return this.#end ? finished : this.#wait();
   }
 
   take(): WatchBatch | undefined {
     if (this.#queue.length === 0 && !this.isSynced && !this.#end) this.#source.replay(this);
     const batch = this.#queue.shift();
-    if (batch) {
-      this.#onDequeued(batch);
-      return batch;
-    }
-    if (this.#end?.error) throw this.#takeError(this.#end.error);
-    if (this.#needsMoreHistory) this.#continueLater();
-    return undefined;
+    if (batch) this.#onDequeued(batch);
+    else if (this.#end?.error) throw this.#takeError(this.#end.error);
+    return batch;
   }
 
   onReady(listener: () => void): void {
@@ -146,8 +132,14 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
 
   /** Discards the changes collected for a revision that will not be delivered. */
   discardOffered(): void {
-    this.positionSub = 0;
+    this.position = { revision: this.position.revision, sub: 0 };
     this.#events = [];
+  }
+
+  /** Moves a replay forward, and delivers the revision that it leaves. */
+  advanceTo(position: HistoryPosition): void {
+    if (position.revision > this.position.revision) this.deliver(this.position.revision);
+    this.position = position;
   }
 
   /** Delivers or queues the changes collected for `revision`, which is now complete. */
@@ -159,10 +151,11 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
     if (this.#pull) {
       const { resolve } = this.#pull;
       this.#pull = undefined;
-      resolve(this.#emit(batch));
+      this.reported = revision;
+      resolve({ done: false, value: batch });
     } else if (this.isSynced && !this.hasCapacity) {
       // The queue is full. The batch is dropped, and replayed from history when there is room.
-      this.position = revision;
+      this.position = { revision, sub: 0 };
       this.#source.unsync(this);
     } else {
       this.#queueBytes += estimateBatchBytes(batch);
@@ -180,7 +173,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   }
 
   /** Ends the watch. Without an error it ends immediately; with one, after the queued events. */
-  end(error: StoreError | undefined): void {
+  end(error: Error | undefined): void {
     if (this.#end) return;
     this.#end = { error };
     if (!error) {
@@ -197,20 +190,11 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
     else pull.resolve(finished);
   }
 
-  get #needsMoreHistory(): boolean {
-    return this.#queue.length === 0 && !this.isSynced && !this.#end;
-  }
-
   #wait(): Promise<IteratorResult<WatchBatch, undefined>> {
     return new Promise((resolve, reject) => {
       this.#pull = { resolve, reject };
       if (this.wantsProgress) this.#source.awaitProgress(this);
     });
-  }
-
-  #emit(batch: WatchBatch): IteratorResult<WatchBatch, undefined> {
-    this.#onDequeued(batch);
-    return { done: false, value: batch };
   }
 
   #onDequeued(batch: WatchBatch): void {
@@ -219,19 +203,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
     else this.#queueBytes -= estimateBatchBytes(batch);
   }
 
-  /**
-   * Resumes the replay later, so that a long history without matches does not block the event loop.
-   */
-  #continueLater(): void {
-    if (this.#isContinuing) return;
-    this.#isContinuing = true;
-    setImmediate(() => {
-      this.#isContinuing = false;
-      this.#notify?.();
-    });
-  }
-
-  #takeError(error: StoreError): StoreError {
+  #takeError(error: Error): Error {
     this.#end = { error: undefined }; // The error is thrown once, and then the iteration ends.
     return error;
   }

@@ -191,7 +191,7 @@ export const serviceMutants: readonly Mutant[] = [
         (unsync) =>
           function (this: WatchHub, watcher) {
             unsync.call(this, watcher);
-            watcher.position++;
+            watcher.position = { revision: watcher.position.revision + 1, sub: 0 };
           },
       ),
   },

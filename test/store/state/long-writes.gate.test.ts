@@ -128,11 +128,14 @@ describe('an entry that writes many keys', () => {
       { ...all, startRevision: 2 },
       new AbortController().signal,
     );
-    const emptyTakes: undefined[] = [];
+    let iterations = 0;
     let batch = watch.take();
-    for (; !batch; batch = watch.take()) emptyTakes.push(batch);
-    expect(emptyTakes.length).toBeGreaterThan(2);
+    for (; !batch; iterations++) {
+      await new Promise(setImmediate);
+      batch = watch.take();
+    }
+    expect(iterations).toBeGreaterThan(2);
     expect(batch.events.map(({ kv }) => text(kv.key))).toEqual(many);
-    expect(watch.take()).toMatchObject({ revision: 3 });
+    expect((await watch.next()).value).toMatchObject({ revision: 3 });
   });
 });

@@ -57,19 +57,15 @@ describe('a polled watch', () => {
     expect(onReady).toHaveBeenCalledTimes(1);
   });
 
-  it('asks once to be polled again after each step through a history without matches', async () => {
+  it('is notified of an event behind a long history without matches, and only of that', async () => {
     const machine = openMachine(memoryBackend(), { sliceBudget: 1 });
     putMany(machine, 9, 'other');
+    putMany(machine, 1);
     const { watch, onReady } = startWatch(machine, { ...range('k'), startRevision: 2 });
-    for (const calls of [1, 2]) {
-      expect([watch.take(), watch.take(), watch.takenRevision]).toEqual([
-        undefined,
-        undefined,
-        undefined,
-      ]);
-      await nextTurn();
-      expect(onReady).toHaveBeenCalledTimes(calls);
-    }
+    expect([watch.take(), watch.takenRevision]).toEqual([undefined, undefined]);
+    while (onReady.mock.calls.length === 0) await nextTurn();
+    expect([takeRevisions(watch), watch.takenRevision]).toEqual([[11], 11]);
+    expect(onReady).toHaveBeenCalledTimes(1);
   });
 
   it('delivers its queue, and then the error once, when the store closes', async () => {
@@ -146,11 +142,10 @@ describe('one step of a replay', () => {
 
   it.each<[string, Partial<StateMachineOptions>, number, number]>([
     ['from memory ends at a full queue', { watchers: shortQueue }, 0, 3],
-    ['from memory ends at its budget', { sliceBudget: 3 * (6 + 20 + 50) }, 0, 4],
+    ['from memory ends at its budget', { sliceBudget: 4 * 50 }, 0, 4],
     ['from the backend ends at a full queue', { recent: noCache, watchers: shortQueue }, 0, 3],
-    ['from the backend ends at its budget', { recent: noCache, sliceBudget: 3 * 50 }, 0, 4],
-    ['from the backend ends at 4 MiB', { recent: noCache }, 2 ** 20, 4],
-    ['from the backend ends at 2,000 entries', { recent: noCache, sliceBudget: 1e9 }, 0, 2_000],
+    ['from the backend ends at its budget', { recent: noCache, sliceBudget: 4 * 50 }, 0, 4],
+    ['that a consumer starts reads only one large value', { recent: noCache }, 2 ** 20, 1],
   ])('%s', async (_name, options, valueBytes, count) => {
     const machine = openMachine(memoryBackend(), { watchers: limits, ...options });
     putMany(machine, count + 4, 'k', 'v'.repeat(valueBytes));
@@ -161,25 +156,17 @@ describe('one step of a replay', () => {
   });
 
   it.each([
-    ['work', 100, 0, 5],
-    ['bytes', 1e9, 2 ** 20, 8],
-  ])(
-    'splits a revision only at twice its limit of %s',
-    async (_name, sliceBudget, valueBytes, count) => {
-      const machine = openMachine(memoryBackend(), { recent: noCache, sliceBudget });
-      const writeKeys = (length: number, value: string) =>
-        apply(machine, command(...Array.from({ length }, (_, i) => putOp(`k${i}`, value))));
-      writeKeys(count + 1, '');
-      for (const length of [count, count + 1]) writeKeys(length, 'v'.repeat(valueBytes));
-      await machine.flush();
-      const { watch } = startWatch(machine, { startRevision: 3, prevKv: true });
-      expect([1, 2, 3].map(() => watch.take()?.events.length)).toEqual([
-        count,
-        undefined,
-        count + 1,
-      ]);
-    },
-  );
+    ['work', 100, 0],
+    ['bytes', 30_000, 2 ** 20],
+  ])('splits a revision at its limit of %s, but not its batch', async (_, sliceBudget, bytes) => {
+    const machine = openMachine(memoryBackend(), { recent: noCache, sliceBudget });
+    const keys = Array.from('abcdefghi');
+    apply(machine, command(...keys.map((key) => putOp(key, 'v'.repeat(bytes)))));
+    await machine.flush();
+    const { watch } = startWatch(machine, { startRevision: 2 });
+    expect(watch.take()).toBeUndefined();
+    expect((await watch.next()).value?.events.map(({ kv }) => text(kv.key))).toEqual(keys);
+  });
 });
 
 describe('watches of the same history', () => {
@@ -212,7 +199,7 @@ describe('watches of the same history', () => {
 });
 
 describe('a watch that starts while a revision is published in slices', () => {
-  it('receives the whole revision once', () => {
+  it('receives the whole revision once', async () => {
     const machine = openMachine(memoryBackend(), { sliceBudget: 12 });
     const watches = [startWatch(machine).watch];
     const steps = machine.applySteps(1, 1, [
@@ -222,8 +209,8 @@ describe('a watch that starts while a revision is published in slices', () => {
     // Each put is a slice, and so are each three offers.
     expect(watches).toHaveLength(1 + 9 + 2);
     for (const watch of watches) {
-      const batches = [1, 2, 3, 4].flatMap(() => watch.take() ?? []);
-      expect([batches.map(({ events }) => events.length), watch.takenRevision]).toEqual([[9], 2]);
+      const { value } = await watch.next();
+      expect([value?.events.length, watch.takenRevision]).toEqual([9, 2]);
     }
   });
 });
@@ -273,7 +260,7 @@ describe('after a snapshot is installed', () => {
     // Two slices write the keys, and the third offers the first change.
     for (let i = 0; i < 3; i++) steps.next();
     await machine.install(backend, await machine.preloadIndex(backend));
-    expect(watch.take()?.events.map(({ kv }) => text(kv.key))).toEqual(['a', 'b']);
+    expect((await watch.next()).value?.events.map(({ kv }) => text(kv.key))).toEqual(['a', 'b']);
   });
 
   it('a waiting consumer gets its event or progress from behind a long history', async () => {
