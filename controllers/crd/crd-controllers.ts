@@ -4,6 +4,7 @@ import { CrdApiServiceRegistrar } from './apiservice-registration.js';
 import { CrdFinalizer } from './finalizer.js';
 import type { ControllerContext } from '../framework/types.js';
 import { CrdEstablisher } from './establishing.js';
+import type { ObservedCrds } from './observed-crds.js';
 import { resourceFor } from '../framework/listed-kinds.js';
 import { UnknownStateError, unreadableReason } from '../framework/lookup.js';
 
@@ -18,7 +19,12 @@ export async function startCrdControllers(context: ControllerContext): Promise<v
       if (name.slice(name.indexOf('.') + 1) === group)
         throw new UnknownStateError(unreadableReason(crdResource.kind, name));
   };
-  const observed = { resource: crdResource, synced, revision: () => revision };
+  const observed: ObservedCrds = {
+    resource: crdResource,
+    synced,
+    revision: () => revision,
+    hasReached: (wanted) => informer.isSynced && wanted <= revision,
+  };
   const establisher = new CrdEstablisher(context, observed);
   const finalizer = new CrdFinalizer(context, crdResource);
   const registrar = new CrdApiServiceRegistrar(context, observed);

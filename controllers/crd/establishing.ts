@@ -39,8 +39,9 @@ import type { ControllerApi } from '../framework/controller-api.js';
 
 interface KnownCrd {
   readonly group: string;
-  /** The accepted names, as last observed or last written by this controller. */
-  accepted: CrdNames;
+  readonly accepted: CrdNames;
+  /** True if some of the requested names have not been accepted. */
+  readonly lacksNames: boolean;
 }
 
 export class CrdEstablisher {
@@ -58,37 +59,36 @@ export class CrdEstablisher {
     this.#api = api;
     this.#observed = observed;
     this.#client = loopbackClient(api, 'crd-names', () => this.#preconditions);
-    const reconcile = async (group: string): Promise<void> => {
-      await observed.synced(group);
-      await this.#reconcileGroup(group);
-    };
     // A single worker, because each write assumes that no other is in progress.
-    this.#queue = new WorkQueue(reconcile, context, 1);
+    this.#queue = new WorkQueue((group) => this.#reconcileGroup(group), context, 1);
   }
 
   /** Handles a CRD change. `object` is undefined if the CRD was deleted. */
   onCrdChange(name: string, object: KubeObject | undefined): void {
+    const before = this.#known.get(name);
     if (object === undefined) {
-      this.#releaseNames(name);
+      this.#known.delete(name);
+      this.#dirty.delete(name);
+      if (before !== undefined) this.#offerFreedNames(before.group);
       return;
     }
     const crd = parseCrd(object);
-    const { group, acceptedNames } = crd;
-    this.#known.set(name, { group, accepted: acceptedNames });
-    if (isUpToDate(object, crd)) return;
-    this.#dirty.add(name);
-    this.#queue.add(group, group);
+    const { group, names, acceptedNames: accepted } = crd;
+    this.#known.set(name, { group, accepted, lacksNames: !equalNames(names, accepted) });
+    if (before !== undefined && !equalNames(before.accepted, accepted))
+      this.#offerFreedNames(group);
+    if (!isUpToDate(object, crd)) this.#enqueue(name, group);
   }
 
-  /** Frees the names of a deleted CRD and requeues the other CRDs of its group. */
-  #releaseNames(name: string): void {
-    const deleted = this.#known.get(name);
-    this.#known.delete(name);
-    this.#dirty.delete(name);
-    if (deleted === undefined) return;
-    for (const [other, { group }] of this.#known)
-      if (group === deleted.group) this.#dirty.add(other);
-    this.#queue.add(deleted.group, deleted.group);
+  /** Requeues the CRDs that may be waiting for a name that another CRD of the group has given up. */
+  #offerFreedNames(group: string): void {
+    for (const [name, known] of this.#known)
+      if (known.group === group && known.lacksNames) this.#enqueue(name, group);
+  }
+
+  #enqueue(name: string, group: string): void {
+    this.#dirty.add(name);
+    this.#queue.add(group, group);
   }
 
   async #reconcileGroup(group: string): Promise<void> {
@@ -96,6 +96,9 @@ export class CrdEstablisher {
       if (known.group !== group || !this.#dirty.has(name)) continue;
       this.#dirty.delete(name);
       try {
+        // The cache may lack the names that this controller or a former leader accepted last.
+        await this.#api.catchUp();
+        await this.#observed.synced(group);
         await this.#reconcileCrd(name);
       } catch (error) {
         this.#dirty.add(name);
@@ -107,15 +110,13 @@ export class CrdEstablisher {
   async #reconcileCrd(name: string): Promise<void> {
     const now = formatTime(this.#api.clock.now());
     const change = (object: KubeObject): boolean => {
-      this.#preconditions = [this.#noNewerCrdPrecondition(name)];
+      this.#preconditions = this.#buildPreconditions(name, object);
       const crd = parseCrd(object);
       const others = [...this.#known]
         .filter(([other, { group }]) => other !== name && group === crd.group)
         .map(([, { accepted }]) => accepted);
       const { accepted, condition } = computeAcceptedNames(crd.names, crd.acceptedNames, others);
-      const known = this.#known.get(name);
-      if (known !== undefined) known.accepted = accepted;
-      const namesChanged = !equalJson(crdNamesToJson(accepted), crdNamesToJson(crd.acceptedNames));
+      const namesChanged = !equalNames(accepted, crd.acceptedNames);
       if (namesChanged)
         getOrCreateObject(object, 'status')['acceptedNames'] = crdNamesToJson(accepted);
       const changes = [namesChanged, setCondition(object, now, condition)];
@@ -130,17 +131,25 @@ export class CrdEstablisher {
   }
 
   /**
-   * Requires that no CRD is newer than those observed, because a former leader may still be
-   * accepting names.
+   * The fence keeps a former leader from accepting names, but a cluster reset can restore a CRD that
+   * holds them. The write therefore requires that no CRD is newer than those observed. A new CRD
+   * needs no such condition, because a reset deletes it. It would otherwise have to wait for as long
+   * as a client keeps creating CRDs.
    */
-  #noNewerCrdPrecondition(name: string): WritePrecondition {
-    return whileUnchanged(this.#observed.resource, name, noNewerCrds(this.#api, this.#observed));
+  #buildPreconditions(name: string, object: KubeObject): readonly WritePrecondition[] {
+    const observed = this.#observed;
+    const isNew = findCrdCondition(object, 'NamesAccepted') === undefined;
+    if (isNew && observed.hasReached(Number(object.metadata.resourceVersion))) return [];
+    return [whileUnchanged(observed.resource, name, noNewerCrds(this.#api, observed))];
   }
 }
 
+const equalNames = (a: CrdNames, b: CrdNames): boolean =>
+  equalJson(crdNamesToJson(a), crdNamesToJson(b));
+
 /** Returns true if the CRD has its requested names and its conditions are up to date. */
 function isUpToDate(object: KubeObject, { names, acceptedNames }: ParsedCrd): boolean {
-  if (!equalJson(crdNamesToJson(names), crdNamesToJson(acceptedNames))) return false;
+  if (!equalNames(names, acceptedNames)) return false;
   if (findCrdCondition(object, 'NamesAccepted') === undefined) return false;
   const desired = establishedCondition(object, isConditionTrue(object, 'NamesAccepted'));
   if (

@@ -15,6 +15,8 @@ export interface ObservedCrds {
    * CRDs restored by a cluster reset are still being delivered.
    */
   readonly revision: () => number;
+  /** Whether every change of a CRD up to the revision has been delivered. */
+  readonly hasReached: (revision: number) => boolean;
 }
 
 /** Returns the condition that no CRD has been written since the last one observed. */

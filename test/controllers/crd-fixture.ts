@@ -57,11 +57,13 @@ export class CrdFixture extends RestFixture {
   override async open(): Promise<this> {
     await super.open();
     await serveCrds(this.deps, this.signal);
-    await startControllers(
-      { api: createControllerApi(this.deps), signal: this.signal },
-      coreControllers,
-    );
+    await this.startControllers();
     return this;
+  }
+
+  protected startControllers(): Promise<void> {
+    const api = createControllerApi(this.deps);
+    return startControllers({ api, signal: this.signal }, coreControllers);
   }
 
   /** Creates a CRD and waits until it is established and served. */

@@ -1,11 +1,9 @@
 // Tests requests for custom resources that race with the deletion of their CRD.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { coreControllers, startControllers } from '../../../controllers/registry.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { prefixEnd } from '../../../store/index.js';
 import { withStoreLatency } from '../../support/stores/store-latency.js';
-import { conditionOf, CrdFixture, crd, crdResource, isTrue, specOf } from '../crd-fixture.js';
-import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
+import { CrdFixture, crd, crdResource, specOf } from '../crd-fixture.js';
 
 let fixture: CrdFixture;
 beforeEach(async () => {
@@ -85,30 +83,5 @@ describe('the APIService of a group version', () => {
     await fixture.until(async () => (await listed()).join() === 'v1.example.com');
     await fixture.request('delete', { ...crdResource, name: 'gears.example.com' });
     await fixture.until(async () => (await listed()).length === 0);
-  });
-});
-
-describe('two overlapping leaders', () => {
-  it('never accept the same name for two CRDs', async () => {
-    const body = (plural: string) => crd([{}], { plural, kind: 'Widget' });
-    for (let round = 0; round < 18; round++) {
-      const names = ['wardens.example.com', 'widgets.example.com'];
-      const create = (plural: string) => fixture.create({ ...crdResource, body: body(plural) });
-      await Promise.all([create('widgets'), create('wardens')]);
-      // This leader sees the CRDs in name order; the other one sees them in creation order.
-      const term = new AbortController();
-      await startControllers(
-        { api: createControllerApi(fixture.deps), signal: term.signal },
-        coreControllers,
-      );
-      const states = () => Promise.all(names.map((name) => fixture.crd(name)));
-      await fixture.until(async () =>
-        (await states()).every((state) => conditionOf(state, 'Established') !== undefined),
-      );
-      expect((await states()).filter((state) => isTrue(state, 'Established'))).toHaveLength(1);
-      term.abort();
-      for (const name of names) await fixture.request('delete', { ...crdResource, name });
-      await fixture.until(async () => (await fixture.list(crdResource)).names.length === 0);
-    }
   });
 });
