@@ -2,9 +2,9 @@
 // the object's changes from the oldest. An unchanged value keeps its entry.
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import {
-  childOwners,
   fieldOwners,
   earliestOwner,
+  indexOwners,
   latestOwner,
   type FieldOwner,
   type KubernetesObject,
@@ -67,8 +67,9 @@ function blameAll(
   const current = membersOf(value);
   if (current === undefined) return { lastChange: createEntry(owners), members: noMembers };
   const members = new Map<string, BlameNode>();
+  const findOwners = indexOwners(owners, current.isList);
   for (const [name, member] of current.values) {
-    const memberOwners = childOwners(owners, name, member, current.isList);
+    const memberOwners = findOwners(name, member);
     members.set(name, blameAll(member, memberOwners, createEntry));
   }
   return { lastChange: createEntry(members.size > 0 ? earliestOwner(owners) : owners), members };
@@ -87,8 +88,9 @@ function blameChanged(
   if (old === undefined || current === undefined || old.isList !== current.isList)
     return blameAll(after, owners, createEntry);
   const members = new Map<string, BlameNode>();
+  const findOwners = indexOwners(owners, current.isList);
   for (const [name, member] of current.values) {
-    const memberOwners = childOwners(owners, name, member, current.isList);
+    const memberOwners = findOwners(name, member);
     const previous = node.members.get(name);
     members.set(
       name,

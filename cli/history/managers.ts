@@ -1,7 +1,8 @@
 // Attributes changes and fields to field managers, using managedFields. Timestamps have a
 // resolution of one second, so two writes by one manager within a second may leave the entry
 // unchanged.
-import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
+import { parseTrustedJson, stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
+import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { compareUtf8 } from '../../apiserver/apimachinery/utf8-compare.js';
 
 const secondLength = '2026-01-02T03:04:05'.length;
@@ -87,35 +88,53 @@ export const fieldOwners = (object: KubernetesObject): readonly FieldOwner[] =>
     fields: fieldsV1,
   }));
 
-/** Narrows the owners of a value to those of one of its fields or list items. */
-export function childOwners(
-  owners: readonly FieldOwner[],
-  name: string,
-  value: unknown,
-  isItem: boolean,
-): readonly FieldOwner[] {
-  return owners.flatMap((owner) => {
-    // An empty set covers the whole value, and therefore each of its children.
-    if (Object.keys(owner.fields).length === 0) return [owner];
-    const fields = isItem ? itemFields(owner.fields, value) : owner.fields[`f:${name}`];
-    return fields === undefined ? [] : [{ ...owner, fields }];
-  });
+/** Returns the owners of one field or list item, given its name and value. */
+export type FindOwners = (name: string, value: unknown) => readonly FieldOwner[];
+
+/** Indexes the owners of a map or list, so that finding those of a member takes constant time. */
+export function indexOwners(owners: readonly FieldOwner[], isList: boolean): FindOwners {
+  const indexed = owners.map((owner) => ({ owner, find: indexFields(owner.fields, isList) }));
+  return (name, value) =>
+    indexed.flatMap(({ owner, find }) => {
+      const fields = find(name, value);
+      return fields === undefined ? [] : [{ ...owner, fields }];
+    });
+}
+
+type FindFields = (name: string, value: unknown) => Fields | undefined;
+
+function indexFields(fields: Fields, isList: boolean): FindFields {
+  // An empty set covers the whole value, and therefore each of its children.
+  if (Object.keys(fields).length === 0) return () => fields;
+  return isList ? indexItems(fields) : (name) => fields[`f:${name}`];
 }
 
 /** FieldsV1 names a list item by its value (`v:`) or by its key fields (`k:`). */
-function itemFields(fields: Fields, item: unknown): Fields | undefined {
-  const found = Object.keys(fields).find((element) => {
-    if (element.startsWith('v:')) return element.slice(2) === stringifyJson(toJson(item));
-    return element.startsWith('k:') && hasKeys(item, JSON.parse(element.slice(2)));
-  });
-  return found === undefined ? undefined : fields[found];
+function indexItems(fields: Fields): FindFields {
+  const byKeys = new Map<string, Fields>();
+  /** The items of a list can differ in their key fields, because an absent one is left out. */
+  const keyNames = new Map<string, readonly string[]>();
+  let hasValues = false;
+  for (const [element, itemFields] of Object.entries(fields)) {
+    hasValues ||= element.startsWith('v:');
+    if (!element.startsWith('k:')) continue;
+    const keys = parseTrustedJson(element.slice(2));
+    if (!isJsonObject(keys)) continue;
+    const names = Object.keys(keys);
+    keyNames.set(JSON.stringify(names), names);
+    byKeys.set(formatKeys(keys, names), itemFields);
+  }
+  const mostSpecificFirst = [...keyNames.values()].sort((a, b) => b.length - a.length);
+  return (_name, value) => {
+    const item = toJson(value);
+    if (hasValues) return fields[`v:${stringifyJson(item)}`];
+    if (!isJsonObject(item)) return undefined;
+    return mostSpecificFirst.flatMap((names) => byKeys.get(formatKeys(item, names)) ?? [])[0];
+  };
 }
 
-const hasKeys = (item: unknown, keys: unknown): boolean => {
-  if (typeof item !== 'object' || item === null || typeof keys !== 'object') return false;
-  const members = new Map<string, unknown>(Object.entries(item));
-  return Object.entries(keys ?? {}).every(([name, value]) => members.get(name) === value);
-};
+const formatKeys = (item: JsonObject, names: readonly string[]): string =>
+  stringifyJson(names.map((name) => [name, item[name] ?? null]));
 
 /** Returns the owner that wrote most recently. */
 export const latestOwner = (owners: readonly FieldOwner[]): FieldOwner | undefined =>

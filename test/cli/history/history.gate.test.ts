@@ -90,6 +90,51 @@ describe('blame', () => {
     expect(lines).toContain('≤6 maker      hostname: a');
     expect(lines).toContain('≤6 -        kind: Pod');
   });
+
+  it('finds the owner of a list item by all its key fields, or by its value', () => {
+    const ports = (keys: string): Fields => ({ 'f:ports': { [`k:${keys}`]: leaf } });
+    const managedFields = [
+      managed('tcp', created, ports('{"port":53,"protocol":"TCP"}')),
+      managed('udp', created, ports('{"port":53,"protocol":"UDP"}')),
+      managed('first', created, { 'f:set': { '.': leaf, 'v:"a"': leaf } }),
+      managed('second', created, { 'f:set': { 'v:"b"': leaf } }),
+    ];
+    const object = {
+      metadata: { managedFields },
+      ports: ['UDP', 'TCP', 'SCTP'].map((protocol) => ({ protocol, port: 53 })),
+      set: ['b', 'a'],
+    };
+    expect(blamedLines(object, initialBlame(object, 6))).toEqual(
+      expect.arrayContaining([
+        '≤6 udp        protocol: UDP',
+        '≤6 tcp        protocol: TCP',
+        '≤6 -          protocol: SCTP',
+        '≤6 second   - b',
+        '≤6 first    - a',
+      ]),
+    );
+  });
+
+  it.each<[string, (name: string) => string, (names: string[]) => object]>([
+    ['a keyed list', (name) => `k:{"name":"${name}"}`, (names) => names.map((name) => ({ name }))],
+    ['a set', (name) => `v:"${name}"`, (names) => names],
+    ['a map', (name) => `f:${name}`, (names) => Object.fromEntries(names.map((name) => [name, 1]))],
+  ])('reads the owned fields of %s a constant number of times', (_, elementOf, valueOf) => {
+    const names = Array.from({ length: 100 }, (_, index) => `item-${index}`);
+    let scans = 0;
+    const fields = new Proxy(Object.fromEntries(names.map((name) => [elementOf(name), leaf])), {
+      ownKeys(target) {
+        scans++;
+        return Reflect.ownKeys(target);
+      },
+    });
+    const managedFields = [managed('maker', created, { 'f:spec': fields })];
+    const object = { metadata: { managedFields }, spec: valueOf(names) };
+    const node = updateBlame(initialBlame(object, 6), object, object, change);
+    const items = [...node.members.get('spec')!.members.values()];
+    expect(items.map(({ lastChange }) => lastChange.manager)).toEqual(names.map(() => 'maker'));
+    expect(scans).toBeLessThan(10);
+  });
 });
 
 describe('log', () => {
