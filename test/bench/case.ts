@@ -42,6 +42,8 @@ export interface Case {
   readonly serversOnEtcd?: number;
   /** The store has three members. Each of frontdesk's serves the API; etcd's share one server. */
   readonly isReplicated?: boolean;
+  /** The case calls the store's etcd API, at `Server.etcdUrls`. */
+  readonly servesEtcdApi?: boolean;
   /** Each round gets a new server. By default, all rounds of a case share one. */
   readonly needsNewServer?: boolean;
   /** Limits the rounds of a slow case, unless --rounds is given. */

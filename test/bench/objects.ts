@@ -6,6 +6,8 @@ export const paths = {
   pods: '/api/v1/namespaces/default/pods',
   configMaps: '/api/v1/namespaces/default/configmaps',
   deployments: '/apis/apps/v1/namespaces/default/deployments',
+  statefulSets: '/apis/apps/v1/namespaces/default/statefulsets',
+  services: '/api/v1/namespaces/default/services',
 };
 
 const pad = 'x'.repeat(1200);
@@ -41,15 +43,24 @@ export const createConfigMap = (index: number): Request =>
     data: { pad },
   });
 
+const buildWorkloadSpec = (name: string, replicas: number): object => ({
+  replicas,
+  selector: { matchLabels: { app: name } },
+  template: { metadata: { labels: { app: name } }, spec: podSpec },
+});
+
 export const buildDeployment = (name: string, replicas: number): object => ({
   apiVersion: 'apps/v1',
   kind: 'Deployment',
   metadata: { name },
-  spec: {
-    replicas,
-    selector: { matchLabels: { app: name } },
-    template: { metadata: { labels: { app: name } }, spec: podSpec },
-  },
+  spec: buildWorkloadSpec(name, replicas),
+});
+
+export const buildStatefulSet = (name: string, replicas: number): object => ({
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name },
+  spec: { ...buildWorkloadSpec(name, replicas), serviceName: name },
 });
 
 const group = 'bench.example';

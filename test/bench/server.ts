@@ -98,6 +98,8 @@ export class Server {
   readonly directory = fs.mkdtempSync(join(tmpdir(), 'frontdesk-bench-'));
   /** The time from starting or restarting the first process until /readyz succeeded. */
   startMs = 0;
+  /** The client URLs of the store, if it is etcd or the case asks for them. */
+  etcdUrls: readonly string[] = [];
   readonly #caseName: string;
   readonly #serverProcesses: ChildProcess[] = [];
   readonly #clientProcesses: ChildProcess[] = [];
@@ -135,6 +137,10 @@ export class Server {
     const startedMs = performance.now();
     if (!usesEtcd) commonFlags.push(...storeFlags);
     else commonFlags.push(`--etcd-servers=${await server.#startEtcd(memberCount, storeFlags)}`);
+    if (!usesEtcd && benchCase.servesEtcdApi) {
+      server.etcdUrls = await freeUrls(1);
+      commonFlags.push(`--listen-client-urls=${server.etcdUrls.join()}`);
+    }
     const peerFlags = isReplicated && !usesEtcd ? await createPeerFlags(memberCount) : [];
     for (const [at, port] of ports.entries()) {
       target.launch(server, [
@@ -266,6 +272,7 @@ export class Server {
         ...flags,
       ]);
     }
+    this.etcdUrls = clientUrls;
     return clientUrls.join();
   }
 

@@ -18,7 +18,7 @@ interface Command {
 }
 
 /** Returns the file that an installation of the build runs as `frontdesk`. */
-function findBin({ target }: Server): string {
+export function findBin({ target }: Server): string {
   const { bin } = JSON.parse(readFileSync(join(target.directory!, 'package.json'), 'utf8'));
   return join(target.directory!, bin.frontdesk);
 }
@@ -58,7 +58,11 @@ spec:
 `;
 
 /** The `time` of bash has a resolution of 1 ms, and that of GNU time only 10 ms. */
-function measure({ label, argv, expected }: Command, cwd: string, kubeconfig: string): Usage {
+export function measureCommand(
+  { label, argv, expected }: Command,
+  cwd: string,
+  kubeconfig: string,
+): Usage {
   const { status, stdout, stderr } = spawnSync('bash', ['-c', 'time "$@"', 'bash', ...argv], {
     cwd,
     encoding: 'utf8',
@@ -85,7 +89,7 @@ export const clientCommands: Case = {
     const runEach = (): Usage[] =>
       commands.map((command) => {
         server.writeFile('pod.yaml', formatPod(++version));
-        return measure(command, server.directory, kubeconfig);
+        return measureCommand(command, server.directory, kubeconfig);
       });
     // This run fills the caches.
     runEach();

@@ -5,6 +5,7 @@ import { clientCommands } from './client-commands.js';
 import { controllers } from './controllers.js';
 import { envtest } from './envtest.js';
 import { fanOut } from './fan-out.js';
+import { blame, resumingWatchers } from './history.js';
 import { informer } from './informer.js';
 import { largeClusterCases } from './large-cluster.js';
 import { listScaling, listShapes, reconnect } from './lists-and-watches.js';
@@ -16,7 +17,7 @@ import { list, watch } from './reads.js';
 import { realObjects } from './real-objects.js';
 import { replicatedCases } from './replicated.js';
 import { etcdCases, requestCases } from './requests.js';
-import { largeSimulation, simulation, simulationScaling } from './simulation.js';
+import { largeSimulation, orderedRollout, simulation, simulationScaling } from './simulation.js';
 import { testController } from './test-controller.js';
 import { tryRepositoryCases } from './try-repository.js';
 import { validateCases } from './validate.js';
@@ -40,6 +41,8 @@ export const cases: readonly Case[] = [
   listScaling,
   fanOut,
   reconnect,
+  resumingWatchers,
+  blame,
   ...largeClusterCases,
   informer,
   operator,
@@ -47,6 +50,7 @@ export const cases: readonly Case[] = [
   controllers,
   simulation,
   simulationScaling,
+  orderedRollout,
   largeSimulation,
   testController,
   cold,

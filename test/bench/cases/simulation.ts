@@ -1,17 +1,21 @@
 // Rollouts on simulated nodes. Each round starts a new server, as a test suite does.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Case, Measurement } from '../case.js';
-import { buildDeployment, paths, post } from '../objects.js';
+import { buildDeployment, buildStatefulSet, paths, post } from '../objects.js';
 import { Server } from '../server.js';
 
 const format = (count: number): string => count.toLocaleString('en-US');
 
-/** Creates a Deployment and resolves when its status shows that all replicas are available. */
-async function rollOut({ client }: Server, name: string, replicas: number): Promise<void> {
+/** Creates a Deployment and resolves when all replicas are available. */
+async function rollOut(server: Server, name: string, replicas: number): Promise<void> {
+  await server.client.send(post(paths.deployments, buildDeployment(name, replicas)));
+  await waitForReplicas(server, `${paths.deployments}/${name}`, replicas);
+}
+
+async function waitForReplicas({ client }: Server, path: string, replicas: number): Promise<void> {
   const startedMs = performance.now();
-  await client.send(post(paths.deployments, buildDeployment(name, replicas)));
   for (;;) {
-    const { status } = JSON.parse(await client.getText(`${paths.deployments}/${name}`));
+    const { status } = JSON.parse(await client.getText(path));
     if (status.availableReplicas === replicas) return;
     const waitedMs = performance.now() - startedMs;
     if (waitedMs > 600_000) throw new Error(`the rollout is stuck: ${JSON.stringify(status)}`);
@@ -105,6 +109,37 @@ export const simulationScaling: Case = {
         { label: `${label}: elapsed`, value: large.elapsedMs / small.elapsedMs, unit: 'times' },
         { label: `${label}: CPU`, value: large.cpuMs / small.cpuMs, unit: 'times' },
       ];
+    }),
+};
+
+/** Creates a StatefulSet behind a Service. Its Pods start one after the other. */
+async function rollOutInOrder(server: Server, name: string, replicas: number): Promise<void> {
+  const metadata = { name };
+  const spec = { clusterIP: 'None', selector: { app: name }, ports: [{ port: 8080 }] };
+  await server.client.send(
+    post(paths.services, { apiVersion: 'v1', kind: 'Service', metadata, spec }),
+  );
+  await server.client.send(post(paths.statefulSets, buildStatefulSet(name, replicas)));
+  await waitForReplicas(server, `${paths.statefulSets}/${name}`, replicas);
+  await waitForQuiet(server);
+}
+
+export const orderedRollout: Case = {
+  name: 'ordered-rollout',
+  isOptional: true,
+  targets: ['frontdesk'],
+  flags: ['--simulated-nodes=10'],
+  needsNewServer: true,
+  defaultRounds: 1,
+  prepare: (server, scale) =>
+    Promise.resolve(async () => {
+      await rollOutInOrder(server, 'warm-up', scale(50));
+      const measure = async (replicas: number): Promise<Measurement> => {
+        const work = () => rollOutInOrder(server, `set-${replicas}`, replicas);
+        const label = `Simulation, ${format(replicas)} ordered replicas behind a Service: CPU`;
+        return { label, value: (await server.measure(work)).cpuMs / 1000, unit: 's' };
+      };
+      return [await measure(scale(50)), await measure(scale(500))];
     }),
 };
 

@@ -55,7 +55,12 @@ export class EtcdLoader {
   /**
    * Opens a watch and resolves once it is created. `onEvents` receives each response's event count.
    */
-  watch(key: string, client: number, onEvents: (count: number) => void): Promise<void> {
+  watch(
+    key: string,
+    client: number,
+    onEvents: (count: number) => void,
+    startRevision = 0,
+  ): Promise<void> {
     const { request, response } = methodType('etcdserverpb.Watch/Watch');
     return new Promise((resolve, reject) => {
       const stream = this.#open('etcdserverpb.Watch/Watch', client);
@@ -72,7 +77,7 @@ export class EtcdLoader {
         }
       });
       stream.on('error', reject);
-      const create = { key: Buffer.from(key) };
+      const create = { key: Buffer.from(key), start_revision: startRevision };
       stream.write(encodeFrame(request.encode({ create_request: create })));
     });
   }
