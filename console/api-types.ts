@@ -56,12 +56,17 @@ export interface TableResponse {
 
 export interface HistoryEntry {
   readonly revision: number;
-  readonly type: 'put' | 'delete';
+  /** Only version 1 of a key counts as created. */
+  readonly type: 'created' | 'updated' | 'deleted';
   readonly changes: readonly FieldChange[];
+  /** Why the two values were not compared. */
+  readonly omission?: 'compacted' | 'too-large' | 'not-an-object';
 }
 
-/** The fields of ListedKey are absent if the key does not exist at the revision. */
-export interface KeyResponse extends ListedKey {
+export interface KeyResponse {
+  readonly key: string;
+  /** Absent if the key does not exist at the revision. */
+  readonly stored?: ListedKey;
   readonly revision: number;
   /** The value as YAML. */
   readonly value?: string;

@@ -19,7 +19,7 @@ import {
 import type { EventOfType, KeyChange } from './events.js';
 import { describeValue, summarizeValue } from './value-summary.js';
 import { loadOnDemand } from '../runtime/process/file-descriptors.js';
-import type { ListedKey, TableResponse } from './api-types.js';
+import type { KeyResponse, ListedKey, TableResponse } from './api-types.js';
 
 const loadColumns = loadOnDemand(() => import('./object-columns.js'));
 
@@ -131,7 +131,11 @@ export class KeyBrowser {
     return changesOfRequest(this.#store, this.root, request);
   }
 
-  async key(key: string, revision: number, revealSecret: boolean): Promise<object | undefined> {
+  async key(
+    key: string,
+    revision: number,
+    revealSecret: boolean,
+  ): Promise<KeyResponse | undefined> {
     const { kvs } = await this.#store.range({ key: encodeUtf8(key), revision });
     const { oldest, revision: newest } = await this.revisionRange();
     const history = await keyHistory(this.#store, encodeUtf8(key), oldest, revision || newest);
@@ -143,7 +147,7 @@ export class KeyBrowser {
     const isHidden = !revealSecret && this.#isSecret(key, kv.value);
     return {
       ...summary,
-      ...toListedKey(kv),
+      stored: toListedKey(kv),
       ...(isHidden ? { isHidden } : { value: formatStoredValue(kv.value) }),
     };
   }

@@ -1,31 +1,33 @@
 // Computes the recent history of one key as field-level diffs. Memory use is bounded, regardless of
 // the length of the history and the size of the values.
-import { diffObjects, withoutManagedFields } from './request-details.js';
+import type { JsonObject } from '../apiserver/apimachinery/kube-object.js';
+import type { WatchEvent } from '../store/index.js';
+import { diffObjects, diffSecretValues, withoutManagedFields } from './request-details.js';
 import {
   isSmallEnoughToParse,
-  parseStoredObject,
+  parseObject,
   readHistory,
+  typeOfChange,
   yieldBeforeParsing,
   type ConsoleStore,
 } from './stored-value.js';
-import type { FieldChange } from './events.js';
 import type { HistoryEntry } from './api-types.js';
 
-interface HistoryEvent {
-  readonly revision: number;
-  readonly type: 'put' | 'delete';
-  /** The previous value: undefined if the key did not exist, and empty if the value is unknown. */
-  readonly before: Uint8Array | undefined;
-  readonly after: Uint8Array;
+/** A value, or the reason why it is not available. */
+type Value = Uint8Array | 'compacted' | 'too-large';
+
+interface Write extends Pick<HistoryEntry, 'revision' | 'type'> {
+  readonly before: Value;
+  readonly after: Value;
 }
 
 const maxChanges = 200;
 const maxBytes = 8 << 20;
-const unknownValue: Uint8Array = new Uint8Array(0);
 
 /**
- * Returns up to 200 of the latest changes between revisions `oldest` and `last`, oldest first.
- * Large values reduce the number.
+ * Returns up to 200 of the latest changes up to revision `last`, oldest first. Large values reduce
+ * the number.
+ * @param oldest The oldest revision that has not been compacted.
  */
 export async function keyHistory(
   store: ConsoleStore,
@@ -33,31 +35,52 @@ export async function keyHistory(
   oldest: number,
   last: number,
 ): Promise<readonly HistoryEntry[]> {
-  const recent: HistoryEvent[] = [];
+  const recent: Write[] = [];
   let bytes = 0;
-  let previous = unknownValue;
-  for await (const events of readHistory(store, { key }, oldest, last))
-    for (const { type, kv } of events) {
-      // The preceding event has the previous value, so the store does not have to look it up.
-      const before = type === 'put' && kv.version === 1 ? undefined : previous;
-      previous = isSmallEnoughToParse(kv.value) ? kv.value : unknownValue;
-      recent.push({ revision: kv.modRevision, type, before, after: previous });
-      bytes += bytesOf(recent.at(-1));
-      while (recent.length > maxChanges || bytes > maxBytes) bytes -= bytesOf(recent.shift());
-    }
+  let before: Value = 'compacted';
+  for await (const event of readVersions(store, key, oldest, last)) {
+    const { modRevision: revision, value } = event.kv;
+    const after = isSmallEnoughToParse(value) ? value : 'too-large';
+    recent.push({ revision, type: typeOfChange(event), before, after });
+    before = after;
+    bytes += bytesOf(recent.at(-1));
+    while (recent.length > maxChanges || bytes > maxBytes) bytes -= bytesOf(recent.shift());
+  }
   const history: HistoryEntry[] = [];
-  for (const event of recent) {
-    await yieldBeforeParsing(event.after);
-    history.push({ revision: event.revision, type: event.type, changes: changesOf(event) });
+  for (const write of recent) {
+    if (typeof write.after !== 'string') await yieldBeforeParsing(write.after);
+    history.push({ revision: write.revision, type: write.type, ...compare(write) });
   }
   return history;
 }
 
-const bytesOf = (event: HistoryEvent | undefined): number =>
-  (event?.before?.length ?? 0) + (event?.after.length ?? 0);
-
-function changesOf({ type, before, after }: HistoryEvent): readonly FieldChange[] {
-  const old = before === undefined ? {} : withoutManagedFields(parseStoredObject(before));
-  const next = type === 'delete' ? {} : withoutManagedFields(parseStoredObject(after));
-  return old && next ? diffObjects(next['kind'] ?? old['kind'], old, next) : [];
+/** A compaction keeps the version that was current at its revision, but a watch does not send it. */
+async function* readVersions(
+  store: ConsoleStore,
+  key: Uint8Array,
+  oldest: number,
+  last: number,
+): AsyncGenerator<WatchEvent> {
+  const [retained] = (await store.range({ key, revision: oldest })).kvs;
+  if (retained) yield { type: 'put', kv: retained };
+  for await (const events of readHistory(store, { key }, retained ? oldest + 1 : oldest, last))
+    yield* events;
 }
+
+const sizeOf = (value: Value | undefined): number =>
+  value instanceof Uint8Array ? value.length : 0;
+
+const bytesOf = (write: Write | undefined): number => sizeOf(write?.before) + sizeOf(write?.after);
+
+function compare({ type, before, after }: Write): Pick<HistoryEntry, 'changes' | 'omission'> {
+  if (type === 'deleted') return { changes: [] };
+  const [old, next] = [type === 'created' ? {} : parse(before), parse(after)];
+  if (typeof old === 'string') return { changes: [], omission: old };
+  if (typeof next === 'string') return { changes: [], omission: next };
+  if (old['kind'] !== 'Secret' && next['kind'] !== 'Secret')
+    return { changes: diffObjects(next['kind'], old, next) };
+  return { changes: [...diffSecretValues(old, next), ...diffObjects('Secret', old, next)] };
+}
+
+const parse = (value: Value): JsonObject | NonNullable<HistoryEntry['omission']> =>
+  typeof value === 'string' ? value : (withoutManagedFields(parseObject(value)) ?? 'not-an-object');

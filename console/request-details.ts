@@ -7,7 +7,7 @@ import { changedFields } from '../apiserver/apimachinery/json/diff.js';
 import { isJsonObject, type Json, type JsonObject } from '../apiserver/apimachinery/kube-object.js';
 import { parseYamlDocument } from '../apiserver/apimachinery/yaml/yaml.js';
 import type { EventOfType, FieldChange, FieldSource, SourcedLine } from './events.js';
-import { getObject, getString } from '../apiserver/apimachinery/field-accessors.js';
+import { getObject, getString, getStringMap } from '../apiserver/apimachinery/field-accessors.js';
 import { parseObject } from './stored-value.js';
 import { stringifyYaml } from '../apiserver/apimachinery/yaml/writer.js';
 
@@ -108,6 +108,21 @@ export const diffObjects = (
       ...(newValue !== undefined && { new: truncateValue(newValue) }),
     }),
   );
+
+const hiddenValue = '(hidden)';
+
+/** Names the changed keys and annotations of a Secret, which `diffObjects` leaves out. */
+export function diffSecretValues(before: JsonObject, after: JsonObject): readonly FieldChange[] {
+  const valuesOf = (secret: JsonObject) => ({
+    data: getStringMap(secret, 'data'),
+    metadata: { annotations: getStringMap(secret, 'metadata', 'annotations') },
+  });
+  return changedFields(valuesOf(before), valuesOf(after), maxFields).map((change) => ({
+    path: change.path,
+    ...(change.before !== undefined && { old: hiddenValue }),
+    ...(change.after !== undefined && { new: hiddenValue }),
+  }));
+}
 
 /** The server accepts JSON, protobuf and YAML bodies. */
 function parseBody(body: Uint8Array): JsonObject | undefined {

@@ -95,7 +95,7 @@ export async function changesOfRequest(
       key: Buffer.from(key).toString(),
       revision,
       type: typeOfChange(event),
-      fields: event.type === 'delete' ? [] : (entry?.changes ?? []),
+      fields: entry?.changes ?? [],
     });
   }
   return changes;

@@ -63,7 +63,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     );
     expect(await details().locator('.added').textContent()).toBe(`+  color: ${markup}`);
     await click('Show the key and its history');
-    await ui.page.getByText('changed by widget-operator').waitFor();
+    await ui.page.getByText('updated by widget-operator').waitFor();
     await ui.page.keyboard.press('Escape');
     await click('Show its neighbors');
     await rows().getByText('create ConfigMap').waitFor();

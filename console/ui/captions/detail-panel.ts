@@ -79,16 +79,17 @@ function shortPath(path: string): string {
   return path.length <= maxPathLength ? path : `…${splitPath(parentPath)[1]}.${name}`;
 }
 
-/** Server-managed fields that would only clutter the diff. */
-const ignoredFields =
+/** The server sets these fields in every object, so they would only clutter the list of defaults. */
+const serverFields =
   /^metadata\.(?:uid|creationTimestamp|generation|resourceVersion|annotations|managedFields)|^status\b/;
+
+export const formatDefaults = (changes: readonly FieldChange[]): readonly PanelLine[] =>
+  formatYamlDiff(changes.filter(({ path }) => !serverFields.test(path)));
 
 export function formatYamlDiff(changes: readonly FieldChange[]): readonly PanelLine[] {
   const lines: PanelLine[] = [];
   let parent = '';
-  for (const { path, old, new: newValue } of changes.filter(
-    (change) => !ignoredFields.test(change.path),
-  )) {
+  for (const { path, old, new: newValue } of changes) {
     const [parentPath, name] = splitPath(path);
     if (parentPath !== parent && parentPath !== '') lines.push(dim(`  ${shortPath(parentPath)}:`));
     parent = parentPath;

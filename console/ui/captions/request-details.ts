@@ -2,7 +2,7 @@
 // entry, notified watchers and timings.
 import { revisionOf } from '../state/entry-revisions.js';
 import { requestStages, type RequestStage } from '../../events.js';
-import { dim, formatYamlDiff, plain, transactionPanel, type PanelLine } from './detail-panel.js';
+import { dim, formatDefaults, plain, transactionPanel, type PanelLine } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
 import { formatDuration } from './format.js';
 import type { RequestRecord, RevisionRecord } from '../state/records.js';
@@ -106,7 +106,7 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
         { title: 'HTTP request', lines: httpLines.map(plain) },
         ...(written.length > 0 ? [{ title: 'Store transaction', lines: written }] : []),
         ...(defaulted.length > 0
-          ? [{ title: 'Defaults and admission', lines: formatYamlDiff(defaulted) }]
+          ? [{ title: 'Defaults and admission', lines: formatDefaults(defaulted) }]
           : []),
         ...(record ? [{ title: 'Watches notified', lines: watcherLines(eventStore, record) }] : []),
       ],

@@ -8,7 +8,7 @@ import {
   dim,
   diskTimingPanel,
   errorLine,
-  formatYamlDiff,
+  formatDefaults,
   httpPanel,
   largePanel,
   plain,
@@ -28,6 +28,7 @@ import {
 import { rejectionCaption } from './rejections.js';
 import { kindOf, numberWord, pluralize } from './format.js';
 import { leaderOf, countVoters, describeVoters, quorumSize } from '../view-model/members.js';
+import { breakpointAt } from '../view-model/request-position.js';
 import { revisionOf } from '../state/entry-revisions.js';
 import { breakpointNames } from '../../events.js';
 
@@ -104,7 +105,7 @@ export const requestCaptions: Partial<Record<Scene, (context: RequestContext) =>
 };
 
 const defaultsPanel = ({ defaulted = [] }: RequestRecord) =>
-  columnsPanel(formatYamlDiff(defaulted));
+  columnsPanel(formatDefaults(defaulted));
 
 function describeWrite({ verb, plural, name, txn }: RequestRecord): string {
   if (verb === 'create' || txn?.expected === 0) return `creates a new ${kindOf(plural)}`;
@@ -221,13 +222,19 @@ function heldCaption(context: RequestContext): Caption {
 }
 
 function describeQueue({ eventStore, request, frame: { realTime } }: RequestContext): string {
-  const waiting = [...eventStore.requests.values()].filter(
-    ({ id, txn, response, endedAt }) =>
-      id !== request.id &&
-      (txn?.at ?? Infinity) <= realTime &&
-      (response?.at ?? endedAt ?? Infinity) > realTime,
-  ).length;
+  const isQueued = (other: RequestRecord): boolean => {
+    const { txn, response, endedAt, member } = other;
+    if (txn === undefined || txn.at <= (request.txn?.at ?? request.at) || txn.at > realTime)
+      return false;
+    if ((response?.at ?? endedAt ?? Infinity) <= realTime) return false;
+    // The transaction is reported before this breakpoint, but submitted only after the release.
+    if (breakpointAt(eventStore, other, realTime) === 'transaction') return false;
+    // A member that was killed reports no end of its requests.
+    const states = eventStore.members.get(member)?.states ?? [];
+    return !states.some(({ state, at }) => state === 'down' && txn.at <= at && at <= realTime);
+  };
+  const waiting = [...eventStore.requests.values()].filter(isQueued).length;
   return waiting === 0
-    ? 'Later writes queue behind it.'
+    ? 'Any later write has to wait for it.'
     : `${pluralize(waiting, 'later write queues', 'later writes queue')} behind it.`;
 }

@@ -17,7 +17,7 @@ import {
 import type { EventStore } from '../state/event-store.js';
 import { nameInKey, pluralize, shortKey } from './format.js';
 import { describeChange } from './actions.js';
-import type { Column } from '../state/records.js';
+import type { Column, KeyState } from '../state/records.js';
 import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.js';
 import { causeOf, writerOf } from '../view-model/writers.js';
 import { formatRequestLine } from './requests.js';
@@ -81,11 +81,39 @@ export const collapseVerboseFields = (yaml: string): string =>
     })
     .replace(/^( *kubectl\.kubernetes\.io\/last-applied-configuration: ).*(?:\n {6,}.*)*/m, '$1…');
 
-type Change = Pick<HistoryEntry, 'type' | 'changes'>;
+const omissionTexts: Readonly<Record<NonNullable<HistoryEntry['omission']>, string>> = {
+  compacted: 'The previous value has been compacted.',
+  'too-large': 'The values are too large to compare.',
+  'not-an-object': 'The values are not compared, because one is not a readable Kubernetes object.',
+};
 
-/** Returns true if the change creates the object, which shows as the addition of its `kind`. */
-const isCreation = ({ type, changes }: Change): boolean =>
-  type === 'put' && changes.some(({ path, old }) => path === 'kind' && old === undefined);
+/** These fields change along with others, and are shown only if no other field has changed. */
+const companionFields =
+  /^metadata\.(?:generation|resourceVersion)$|kubectl\.kubernetes\.io\/last-applied-configuration/;
+
+/** Returns the diff of an update, or the reason why there is none. */
+function describeUpdate({ changes, omission }: HistoryEntry): readonly PanelLine[] {
+  if (omission !== undefined) return [dim(omissionTexts[omission])];
+  if (changes.length === 0) return [dim('No field outside managedFields has changed.')];
+  const own = changes.filter(({ path }) => !companionFields.test(path));
+  const lines = formatYamlDiff(own.length > 0 ? own : changes);
+  if (lines.length <= maxDiffLines + 1) return lines;
+  return [...lines.slice(0, maxDiffLines), dim(`… ${lines.length - maxDiffLines} more lines`)];
+}
+
+/** The timeline knows a change's version even while its details are loading, or are compacted. */
+function describeWrite(
+  change: HistoryEntry | undefined,
+  state: KeyState | undefined,
+): readonly PanelLine[] {
+  if (change?.type === 'updated') return describeUpdate(change);
+  const type = change?.type ?? (state && typeOfState(state));
+  if (type === undefined) return [];
+  return [plain(state?.summary ? `${type}: ${state.summary}` : type)];
+}
+
+const typeOfState = ({ isDeleted, version }: KeyState): HistoryEntry['type'] =>
+  isDeleted ? 'deleted' : version === 1 ? 'created' : 'updated';
 
 function describeRevision(eventStore: EventStore, revision: number): string {
   const { index, term = 0 } = eventStore.columnOfRevision(revision) ?? {};
@@ -105,14 +133,9 @@ export function changeCaption(
 ): SelectionCaption {
   const column = eventStore.columnOfRevision(revision);
   const change = details?.history.find((entry) => entry.revision === revision);
-  const state = eventStore.changeOf(key, revision);
-  const lines = change && !isCreation(change) ? formatYamlDiff(change.changes) : [];
-  const diffLines =
-    lines.length > 0
-      ? lines
-      : [plain(state?.isDeleted === true ? 'deleted' : `created: ${state?.summary ?? ''}`)];
+  const diffLines = describeWrite(change, eventStore.changeOf(key, revision));
   const panel = columnsPanel([
-    ...diffLines.slice(0, 11),
+    ...diffLines,
     dim(' '),
     plain(`$ etcdctl get --rev=${revision} ${shellQuote(key)}`),
   ]);
@@ -135,36 +158,24 @@ export function keyCaption(
 ): SelectionCaption {
   const headline = shortKey(key);
   if (details === undefined) return { headline, description: 'Loading…' };
-  const { version, create, mod, bytes, lease, etcdctl, value, isHidden, history } = details;
-  const leaseNote = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
-  const attribution = (revision: number): string => {
+  const { stored, etcdctl, value, isHidden, history } = details;
+  const historyEntries = history.toReversed().map((entry) => {
+    const { revision, type } = entry;
     const writer = writerOf(eventStore, revision);
-    return writer === undefined ? '' : ` by ${writer}`;
-  };
-  const historyEntries = [...history].reverse().map(({ revision, type, changes }) => {
-    const isCreated = revision === create || isCreation({ type, changes });
-    const label = type === 'delete' ? 'deleted' : isCreated ? 'created' : 'changed';
-    const lines = label === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
-    return { revision, label: `${label}${attribution(revision)}`, lines };
+    const label = writer === undefined ? type : `${type} by ${writer}`;
+    return { revision, label, lines: type === 'updated' ? describeUpdate(entry) : [] };
   });
-  const column = eventStore.columnOfRevision(create);
+  const column = stored?.version === 1 ? eventStore.columnOfRevision(stored.create) : undefined;
   const creation = eventStore.requests.get(column?.request ?? '');
-  // After a compaction, only the last change may be known.
-  if (historyEntries.length === 0)
-    historyEntries.push({
-      revision: mod,
-      label: mod === create ? 'created' : 'changed; earlier changes were compacted',
-      lines: [],
-    });
   return {
     headline,
-    description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leaseNote}`,
+    description: describeKey(details),
     panel: {
       size: 'commands',
       columns: [[plain(`$ ${etcdctl}`), dim('The stored value, with JSON shown as YAML:')]],
     },
     sheet: {
-      sourcedLines: mod === create && creation?.txn?.key === key ? creation.lines : undefined,
+      sourcedLines: creation?.txn?.key === key ? creation.lines : undefined,
       text:
         isHidden === true
           ? 'The value of a Secret is hidden until you ask for it.'
@@ -172,6 +183,17 @@ export function keyCaption(
       historyEntries,
     },
   };
+}
+
+function describeKey({ stored, history }: KeyResponse): string {
+  if (stored === undefined) {
+    const deletion = history.findLast(({ type }) => type === 'deleted');
+    return deletion ? `Deleted at revision ${deletion.revision}.` : 'The key does not exist.';
+  }
+  const { version, create, mod, bytes, lease } = stored;
+  const modification = mod === create ? '' : `, last modified at ${mod}`;
+  const leaseNote = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
+  return `Version ${version}, created at revision ${create}${modification}, ${formatBytes(bytes)}.${leaseNote}`;
 }
 
 export function columnCaption(eventStore: EventStore, columnNumber: number): SelectionCaption {
@@ -231,7 +253,7 @@ const shortcuts: readonly (readonly [string, string])[] = [
   ['Enter', 'open the selection'],
   ['/', 'browse all keys'],
   ['f', 'follow one request'],
-  ['l', 'lessons'],
+  ['l', 'open the lessons'],
   ['1 2 3', 'select a member'],
   ['Tab', 'next control'],
   ['Esc', 'close'],

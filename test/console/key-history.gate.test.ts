@@ -1,0 +1,116 @@
+// Compares what the console says about a key with generated histories of writes.
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import type { KeyResponse } from '../../console/api-types.js';
+import { changeCaption, keyCaption } from '../../console/ui/captions/selection.js';
+import { EventStore } from '../../console/ui/state/event-store.js';
+import { seededRandom } from '../store/consensus/raft/simulation.js';
+import { configmaps, TestServer } from '../support/servers/running-server.js';
+import { Viewer } from './viewer.js';
+
+let server: TestServer;
+let viewer: Viewer;
+beforeAll(async () => {
+  server = await TestServer.start();
+  const page = await server.server.openConsole({ port: 0, mayControl: true });
+  viewer = await Viewer.login(page.newLink());
+});
+afterAll(() => server.stop());
+
+const backend = { service: { name: 'web', port: { number: 80 } } };
+/** No controller writes these kinds. An update is a subresource, a patch, and a text of its diff. */
+const kindsByPrefix = {
+  configmaps: {
+    path: configmaps,
+    fields: { data: { color: 'none' } },
+    update: (n) => ['', { data: { color: `c${n}` } }, `color: c${n}`],
+  },
+  secrets: {
+    path: '/api/v1/namespaces/default/secrets',
+    fields: {},
+    update: (n) => ['', { stringData: { pin: `hidden-${n}` } }, 'pin: (hidden)'],
+  },
+  ingresses: {
+    path: '/apis/networking.k8s.io/v1/namespaces/default/ingresses',
+    fields: { spec: { defaultBackend: backend } },
+    update: (n) => [
+      '/status',
+      { status: { loadBalancer: { ingress: [{ hostname: `h${n}` }] } } },
+      `h${n}`,
+    ],
+  },
+};
+const annotate = (n) => ['', { metadata: { annotations: { note: `hidden-${n}` } } }, 'note'];
+
+interface Write {
+  readonly type: string;
+  readonly revision: number;
+  readonly text?: string;
+}
+
+const revisionOf = ({ json }): number => Number(json.metadata.resourceVersion);
+const currentRevision = async (): Promise<number> => revisionOf(await server.api.get(configmaps));
+
+async function checkHistory(key: string, writes: Write[], compacted: number): Promise<void> {
+  const details = await viewer.json<KeyResponse>(`/key?key=${key}`);
+  const retained = writes.findLast(({ revision }) => revision <= compacted);
+  const expected = writes.filter(
+    (it) => it.revision > compacted || (it === retained && it.type !== 'deleted'),
+  );
+  const caption = keyCaption(new EventStore(), key, details);
+  // Stores differ in whether they keep a deletion at the compacted revision.
+  const shown = caption.sheet.historyEntries
+    .toReversed()
+    .filter(({ revision, label }) => revision > compacted || label !== 'deleted');
+  expect(shown.map(({ revision, label }) => [revision, label])).toEqual(
+    expected.map(({ revision, type }) => [revision, type]),
+  );
+  const changes = expected.map(({ revision }) =>
+    changeCaption(new EventStore(), key, revision, details),
+  );
+  for (const [index, it] of expected.entries()) {
+    const text = it.type !== 'updated' ? it.type : it === retained ? 'has been compacted' : it.text;
+    expect(JSON.stringify(changes[index].panel)).toContain(text);
+  }
+  const texts = JSON.stringify([caption, changes]);
+  expect(texts).not.toMatch(/undefined|NaN/);
+  if (key.includes('/secrets/'))
+    expect(texts + JSON.stringify(details)).not.toMatch(/hidden-|aGlkZGVu/);
+}
+
+it.each([1, 2, 3, 4, 5])('a key’s history agrees with the writes of seed %i', async (seed) => {
+  const random = seededRandom(seed);
+  const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)];
+  const writesByPrefix = new Map<string, Write[]>();
+  const name = `history-${seed}`;
+  let compacted = 0;
+
+  async function write(prefix: string, last: Write | undefined, n: number): Promise<Write> {
+    const { path, fields, update } = kindsByPrefix[prefix];
+    if (last === undefined || last.type === 'deleted') {
+      const created = await server.api.post(path, { metadata: { name }, ...fields });
+      return { type: 'created', revision: revisionOf(created) };
+    }
+    if (random() < 0.2) {
+      await server.api.delete(`${path}/${name}`);
+      return { type: 'deleted', revision: await currentRevision() };
+    }
+    const [subresource, patch, text] = pick([update, annotate])(n);
+    const updated = await server.api.patch(`${path}/${name}${subresource}`, 'merge', patch);
+    return { type: 'updated', revision: revisionOf(updated), text };
+  }
+
+  for (let n = 1; n <= 40; n++) {
+    const prefix = pick(Object.keys(kindsByPrefix));
+    const writes = writesByPrefix.get(prefix) ?? [];
+    writesByPrefix.set(prefix, writes);
+    if (random() < 0.25 && (await currentRevision()) > compacted) {
+      compacted = await currentRevision();
+      expect(await viewer.sendCommand({ type: 'compact', revision: compacted })).toMatchObject({
+        code: 200,
+      });
+    }
+    writes.push(await write(prefix, writes.at(-1), n));
+
+    await checkHistory(`/registry/${prefix}/default/${name}`, writes, compacted);
+  }
+});
