@@ -50,23 +50,44 @@ const mapValues = (object: JsonObject, map: (value: Json, key: string) => Json):
 
 const toWords = (name: string): string => ` ${name.replace(/[.-]/g, ' ')} `;
 
+/** These fields identify an object, so they are never searched for a value. */
+const identityFields = ['apiVersion', 'kind'];
+const metadataIdentityFields = ['name', 'generateName', 'namespace', 'uid', 'ownerReferences'];
+
+export interface RedactorOptions {
+  /**
+   * Whether a value is also replaced outside its Secret. Default: true. A replacement shows that the
+   * value equals the text in that place, which a reader may know.
+   */
+  readonly searchesText?: boolean;
+}
+
 export class Redactor {
   /** The replacement of each form of each known value. It names the value's source. */
   readonly #labels = new Map<string, string>();
-  readonly #countBySource = new Map<string, number>();
+  /** The values of each key of each Secret, oldest first and in base64. */
+  readonly #valuesBySource = new Map<string, string[]>();
   /** The known values by their first characters, longest first. */
   readonly #byPrefix = new Map<string, string[]>();
   readonly #prefixes: RegExp | undefined;
+  readonly #names: ReadonlySet<string>;
   /** Each word has a space on both sides, and each name a line of its own. */
   readonly #wordsOfNames: string;
+  readonly #searchesText: boolean;
 
   /**
    * @param secrets Secret objects, oldest first.
-   * @param objectNames The names of stored objects. A value that is part of one, such as the user
-   *   name `postgres`, is no secret, and replacing it would make the report unreadable.
+   * @param names The identifiers that the reader sees. A value that is part of one, such as the user
+   *   name `postgres`, is not searched for, because replacing it would give it away.
    */
-  constructor(secrets: Iterable<Json | undefined>, objectNames: Iterable<string> = []) {
-    this.#wordsOfNames = [...new Set(objectNames)].map(toWords).join('\n');
+  constructor(
+    secrets: Iterable<Json | undefined>,
+    names: Iterable<string> = [],
+    { searchesText = true }: RedactorOptions = {},
+  ) {
+    this.#searchesText = searchesText;
+    this.#names = new Set(names);
+    this.#wordsOfNames = [...this.#names].map(toWords).join('\n');
     for (const secret of secrets) if (isJsonObject(secret)) this.#learn(secret);
     for (const value of [...this.#labels.keys()].sort((a, b) => b.length - a.length)) {
       if (value.length < minLength || /^(?:true|false|null)$/.test(value)) continue;
@@ -77,16 +98,16 @@ export class Redactor {
   }
 
   #learn(secret: JsonObject): void {
-    const name = getString(secret, 'metadata', 'name');
-    for (const [key, value] of Object.entries(getStringMap(secret, 'data')))
-      this.#add(`${name}/${key}`, value);
+    for (const [key, value] of Object.entries(getStringMap(secret, 'data'))) {
+      const source = sourceOf(secret, key);
+      if (this.#valuesBySource.get(source)?.includes(value) === true) continue;
+      append(this.#valuesBySource, source, value);
+      if (this.#searchesText) this.#addForms(value, this.#labelInSecret(source, value));
+    }
   }
 
-  #add(source: string, base64: string): void {
+  #addForms(base64: string, label: string): void {
     if (this.#labels.has(base64)) return;
-    const count = (this.#countBySource.get(source) ?? 0) + 1;
-    this.#countBySource.set(source, count);
-    const label = `[Secret ${source}${count > 1 ? ` #${count}` : ''}]`;
     const text = Buffer.from(base64, 'base64').toString().trim();
     const parts = partsOf(text).filter((part) => !this.#isPartOfName(part));
     const forms = [base64, base64.replace(/=+$/, ''), ...parts.flatMap(encodingsOf)];
@@ -94,6 +115,7 @@ export class Redactor {
   }
 
   #isPartOfName(text: string): boolean {
+    if (this.#names.has(text)) return true;
     return /^[a-z\d.-]+$/.test(text) && this.#wordsOfNames.includes(toWords(text));
   }
 
@@ -138,27 +160,69 @@ export class Redactor {
     return text;
   }
 
-  /** Redacts every string. The keys of a Secret stay, and their labels show which have changed. */
+  /**
+   * Redacts every string of a Kubernetes object, other than its identity. The keys of a Secret stay,
+   * and their labels show which have changed.
+   */
   object(value: Json): Json {
+    const redacted = this.#redact(value);
+    if (!isJsonObject(value) || !isJsonObject(redacted)) return redacted;
+    const result = withFieldsOf(value, identityFields, redacted);
+    const [metadata, redactedMetadata] = [value['metadata'], redacted['metadata']];
+    if (!isJsonObject(metadata) || !isJsonObject(redactedMetadata)) return result;
+    return {
+      ...result,
+      metadata: withFieldsOf(metadata, metadataIdentityFields, redactedMetadata),
+    };
+  }
+
+  #redact(value: Json): Json {
     if (typeof value === 'string') return this.text(value);
-    if (Array.isArray(value)) return value.map((item) => this.object(item));
+    if (Array.isArray(value)) return value.map((item) => this.#redact(item));
     if (!isJsonObject(value)) return value;
     const isSecret = value['kind'] === 'Secret';
     return mapValues(value, (field, key) => {
       if (isSecret && (key === 'data' || key === 'stringData') && isJsonObject(field))
-        return mapValues(field, (item) => this.#labelOf(item));
-      if (isSecret && key === 'metadata') return this.object(withoutCopies(field));
+        return mapValues(field, (item, name) => this.#labelInSecret(sourceOf(value, name), item));
+      if (isSecret && key === 'metadata') return this.#redact(this.#withoutCopies(field));
       // An environment variable has its name in another field.
       const name = key === 'value' ? getString(value, 'name') : key;
       const isCredential = typeof field === 'string' && field !== '' && credentialName.test(name);
-      return isCredential ? this.#labelOf(field) : this.object(field);
+      return isCredential ? (this.#labels.get(field) ?? hidden) : this.#redact(field);
     });
   }
 
-  #labelOf(value: Json): string {
-    return (typeof value === 'string' ? this.#labels.get(value) : undefined) ?? hidden;
+  /** The label never names another Secret, which would show that the two have the same value. */
+  #labelInSecret(source: string, value: Json): string {
+    const index = this.#valuesBySource.get(source)?.findIndex((it) => it === value) ?? -1;
+    if (index === -1) return hidden;
+    return `[Secret ${source}${index > 0 ? ` #${index + 1}` : ''}]`;
+  }
+
+  /**
+   * Tools such as kubectl, kapp and kopf keep a copy of the whole object in an annotation. A short
+   * annotation stays only if it is then searched for the values.
+   */
+  #withoutCopies(metadata: Json): Json {
+    if (!isJsonObject(metadata) || !isJsonObject(metadata['annotations'])) return metadata;
+    const annotations = mapValues(metadata['annotations'], (value) => {
+      const isShort = typeof value === 'string' && /^[^{\n]{0,100}$/.test(value);
+      return isShort && this.#searchesText ? value : hidden;
+    });
+    return { ...metadata, annotations };
   }
 }
+
+const sourceOf = (secret: JsonObject, key: string): string =>
+  `${getString(secret, 'metadata', 'name')}/${key}`;
+
+/** Returns `target` with the named fields taken from `source`. */
+const withFieldsOf = (
+  source: JsonObject,
+  names: readonly string[],
+  target: JsonObject,
+): JsonObject =>
+  mapValues(target, (field, key) => (names.includes(key) ? (source[key] ?? field) : field));
 
 /** Returns how many characters at `index` show the value, or its start if the text was shortened. */
 function matchLength(text: string, index: number, value: string): number {
@@ -174,13 +238,4 @@ function matchLength(text: string, index: number, value: string): number {
     /^(?:\u2026|\.\.\.)/.test(text.slice(end, end + 3)) ||
     (end === text.length && end >= minCutLength);
   return length === value.length || isShortened || length >= minPartLength ? length : 0;
-}
-
-/** Tools such as kubectl, kapp and kopf keep a copy of the whole object in an annotation. */
-function withoutCopies(metadata: Json): Json {
-  if (!isJsonObject(metadata) || !isJsonObject(metadata['annotations'])) return metadata;
-  const annotations = mapValues(metadata['annotations'], (value) =>
-    typeof value === 'string' && /^[^{\n]{0,100}$/.test(value) ? value : hidden,
-  );
-  return { ...metadata, annotations };
 }

@@ -9,7 +9,7 @@ import { isSmallEnoughToParse, parseObject } from '../stored-value.js';
 import { mergeWrites } from './log-rows.js';
 import { packReport } from './packed-report.js';
 import { nameOf, type RecordedWrite, type Recording } from './recording.js';
-import { Redactor } from '../../client/redaction/redactor.js';
+import { Redactor, type RedactorOptions } from '../../client/redaction/redactor.js';
 import type { LogRow, Report, ReportSummary, RunLog } from './report-types.js';
 import { yamlDiff } from './yaml-diff.js';
 
@@ -27,11 +27,22 @@ const maxTextLength = 100_000;
 const rowsPerYield = 50;
 /** The page interprets these fields, whose values come from frontdesk and not from users. */
 const ownFields = new Set(['outcome', 'failedAt']);
+/** The server builds the messages with these reasons from identifiers and its own words. */
+const reasonsWithoutValues = new Set(['NotFound', 'AlreadyExists', 'Expired', 'Gone']);
+/** The start of the part of a path that a client fills freely. */
+const freePartOfPath = /\?|\/proxy\/|$/;
 
-export async function buildReport({ summary, runs, secrets = [] }: ReportInput): Promise<Report> {
+export async function buildReport(
+  { summary, runs, secrets = [] }: ReportInput,
+  options: RedactorOptions = {},
+): Promise<Report> {
   const stored = [...runs.values()].flatMap((recording) => recording.secrets);
-  const names = [...runs.values()].flatMap(({ writes }) => writes.map(nameOf));
-  const redactor = new Redactor([...stored, ...secrets].map(parseObject), names);
+  const names = [
+    ...headingsOf(summary),
+    ...runs.keys(),
+    ...[...runs.values()].flatMap(identifiersOf),
+  ];
+  const redactor = new Redactor([...stored, ...secrets].map(parseObject), names, options);
   const logs: RunLog[] = [];
   for (const [title, recording] of runs) {
     const log = await buildRunLog(recording, redactor, maxDiffLength / runs.size);
@@ -45,6 +56,23 @@ export async function buildReport({ summary, runs, secrets = [] }: ReportInput):
   ) as ReportSummary;
   return { ...redacted, runs: logs };
 }
+
+const headingsOf = ({ verdict, sections }: ReportSummary): string[] => [
+  verdict?.label ?? '',
+  ...sections.map(({ title }) => title),
+];
+
+/** Returns what the table shows unredacted, and what the page filters and links by. */
+const identifiersOf = ({ requests, writes }: Recording): string[] => [
+  ...requests.flatMap(({ user, kind, resource, namespace, name }) => [
+    user,
+    kind,
+    resource,
+    namespace,
+    name,
+  ]),
+  ...writes.flatMap((write) => [write.resource.kind, write.resource.namespace, nameOf(write)]),
+];
 
 const truncateWithNotice = (text: string): string =>
   text.length <= maxTextLength
@@ -76,7 +104,7 @@ async function buildRunLog(
       if (remaining <= 0) omitted += 1;
       const diff = remaining > 0 ? diffOf(write, redactor) : '@Left out.';
       remaining -= diff.length;
-      return { key: redactor.text(write.key), revision: write.revision, type: write.type, diff };
+      return { key: write.key, revision: write.revision, type: write.type, diff };
     });
     const { fault } = request;
     rows[index] = {
@@ -101,19 +129,16 @@ function diffOf({ type, before, after }: RecordedWrite, redactor: Redactor): str
   return yamlDiff(old, next, (object) => redactor.object(object));
 }
 
+/** Identifiers are never searched, because a gap in a known name would show the value. */
 function redactRequest(request: RequestRecord, redactor: Redactor): RequestRecord {
-  const { user, userAgent, namespace, name, generateName, path, message, command } = request;
-  const redact = (text: string): string => redactor.text(text);
+  const { path, reason = '', message, command } = request;
+  const freeStart = path.search(freePartOfPath);
+  const mayQuoteValue = message !== undefined && !reasonsWithoutValues.has(reason);
   return {
     ...request,
-    user: redact(user),
-    userAgent: redact(userAgent),
-    namespace: redact(namespace),
-    name: redact(name),
-    path: redact(path),
-    ...(generateName !== undefined && { generateName: redact(generateName) }),
-    ...(message !== undefined && { message: redact(message) }),
-    ...(command !== undefined && { command: [redact(command.join(' '))] }),
+    path: path.slice(0, freeStart) + redactor.text(path.slice(freeStart)),
+    ...(mayQuoteValue && { message: redactor.text(message) }),
+    ...(command !== undefined && { command: [redactor.text(command.join(' '))] }),
   };
 }
 

@@ -1,4 +1,5 @@
 // Compares two versions of an object as YAML, and keeps the changed lines with their parent keys.
+import { isDeepStrictEqual } from 'node:util';
 import { diffArrays } from 'diff';
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
@@ -34,7 +35,10 @@ export function yamlDiff(
   const kept = withContext(lines).map((line) =>
     line.length > maxLineLength ? `${line.slice(0, maxLineLength)}…` : line,
   );
-  if (kept.length === 0) return '@Only managedFields or the last applied configuration changed.';
+  if (kept.length === 0)
+    return isDeepStrictEqual(toReadable(before ?? {}), toReadable(after))
+      ? '@Only managedFields or the last applied configuration changed.'
+      : '@Only hidden values changed.';
   const rest =
     kept.length > maxLines ? [`@${kept.length - maxLines} more lines are left out.`] : [];
   return [...kept.slice(0, maxLines), ...rest].join('\n');

@@ -2,6 +2,7 @@
 // is loaded on demand.
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import type { TestFailure } from '../../../apiserver/apimachinery/test-control-types.js';
+import type { RedactorOptions } from '../../../client/redaction/redactor.js';
 import type { Recording } from '../../../console/report/recording.js';
 import type { Report, ReportSummary } from '../../../console/report/report-types.js';
 import type { RequestLog } from '../../test-controls/request-log.js';
@@ -59,8 +60,13 @@ export class FailureReports {
   async forConsole(isLive: boolean): Promise<Report> {
     const { start } = await this.#support.startRequestLog();
     if (this.#shown?.start !== start) this.#shown = undefined;
-    const { summary = { title: 'Requests', sections: [] }, recording } = this.#shown ?? {};
-    return toReport(summary, recording && !isLive ? recording : await this.record());
+    if (this.#shown !== undefined) {
+      const { summary, recording } = this.#shown;
+      return toReport(summary, isLive ? await this.record() : recording);
+    }
+    // The console's other views show every other object as it is, so a search would hide nothing.
+    const summary = { title: 'Requests', sections: [] };
+    return toReport(summary, await this.record(), { searchesText: false });
   }
 
   async #summarize({ title, error = '' }: TestFailure): Promise<ReportSummary> {
@@ -76,5 +82,9 @@ export class FailureReports {
   }
 }
 
-const toReport = async (summary: ReportSummary, recording: Recording): Promise<Report> =>
-  (await loadBuilder()).buildReport({ summary, runs: new Map([['Requests', recording]]) });
+const toReport = async (
+  summary: ReportSummary,
+  recording: Recording,
+  options?: RedactorOptions,
+): Promise<Report> =>
+  (await loadBuilder()).buildReport({ summary, runs: new Map([['Requests', recording]]) }, options);

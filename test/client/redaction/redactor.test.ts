@@ -41,13 +41,13 @@ it.each([
 
 it('hides every value of a Secret, and the copies in its annotations', () => {
   const annotations = { copy: '{"stringData":{"pin":"7"}}', owner: 'shop' };
-  expect(redactor.object({ ...secret({ pin: '7', new: 'x' }), metadata: { annotations } })).toEqual(
-    {
-      kind: 'Secret',
-      metadata: { annotations: { copy: '[redacted]', owner: 'shop' } },
-      data: { pin: '[Secret db/pin]', new: '[redacted]' },
-    },
-  );
+  expect(
+    redactor.object({ ...secret({ pin: '7', new: 'x' }), metadata: { name: 'db', annotations } }),
+  ).toEqual({
+    kind: 'Secret',
+    metadata: { name: 'db', annotations: { copy: '[redacted]', owner: 'shop' } },
+    data: { pin: '[Secret db/pin]', new: '[redacted]' },
+  });
 });
 
 it('hides fields and variables that are named like credentials, but not references', () => {

@@ -110,3 +110,49 @@ it('is served as a test control, and rejects a failure without a title', async (
   expect((await post({ error: 'a' })).code).toBe(400);
   await expect(state.cluster.failureReport('a test')).rejects.toThrow('{ title, error }');
 });
+
+/** Sends the same requests for any value, and returns the rows without what differs between runs. */
+async function rowsWithSecret(value: string, readRows: () => Promise<readonly object[]>) {
+  await state.cluster.reset();
+  await state.api.post(configMaps, { metadata: { name: 'copy' }, data: { color: 'yellow' } });
+  await state.api.post(secrets, {
+    metadata: { name: 's' },
+    stringData: { a: 'first', b: value },
+  });
+  await state.api.patch(`${secrets}/s`, 'merge', { stringData: { a: value } });
+  await state.api.get(`${configMaps}/missing?pretty=true`);
+  await state.api.post(configMaps, { metadata: { name: 'copy' } });
+  await state.api.post(configMaps, { metadata: { name: 'Invalid' } });
+  const isVolatile = /^(?:id|time|durationMs|revision)$/;
+  const text = JSON.stringify(await readRows(), (key, it) => (isVolatile.test(key) ? 0 : it));
+  return JSON.parse(text.replace(/(uid|creationTimestamp): .*?(?=\\n|"[,}])/g, '$1'));
+}
+
+const identifiers = [
+  'default',
+  'configmaps',
+  'ConfigMap',
+  'missing',
+  'registry',
+  'already exists',
+  'not found',
+  '/api/v1/namespaces',
+];
+
+it('the Requests tab is the same for any value of a Secret', async () => {
+  const viewer = await Viewer.login(await state.cluster.consoleLink());
+  const readRows = async () => unpackReport(await viewer.json('/report')).runs[0].rows;
+  const expected = await rowsWithSecret('a-value-that-is-nowhere-else', readRows);
+  expect(expected).toHaveLength(6);
+  expect(JSON.stringify(expected)).not.toMatch(/nowhere|YS12YWx1/);
+  for (const value of [...identifiers, 'yellow', 'lowercase', 'pretty', 'Requests', 'x'])
+    expect([value, await rowsWithSecret(value, readRows)]).toEqual([value, expected]);
+});
+
+it('a failure report keeps an identifier that is also the value of a Secret', async () => {
+  const readRows = async () =>
+    readReport(await state.cluster.failureReport({ title: 'a test' })).runs[0].rows;
+  const expected = await rowsWithSecret('a-value-that-is-nowhere-else', readRows);
+  for (const value of identifiers)
+    expect([value, await rowsWithSecret(value, readRows)]).toEqual([value, expected]);
+});
