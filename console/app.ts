@@ -31,6 +31,17 @@ const securityHeaders = {
   'Cache-Control': 'no-store',
 };
 
+const newLinkAdvice =
+  'For a new link, run `frontdesk learn link` or `kubectl get --raw /debug/console-link`.';
+
+const loginErrors = {
+  'no-session': `This browser is not signed in, or the server has restarted since. ${newLinkAdvice}`,
+  'expired-token':
+    'The bearer token with which you signed in is no longer valid. Sign in with a new one.',
+  'used-link': `This link has already been used. ${newLinkAdvice}`,
+  'invalid-token': `The token is neither a valid bearer token nor a link of this server, which may have restarted. ${newLinkAdvice}`,
+};
+
 export function createConsoleApp(deps: ConsoleAppDeps): Express {
   const app = express();
   app.disable('x-powered-by');
@@ -51,7 +62,7 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
           await handler(request, response, viewer);
           return;
         }
-        const message = 'not authenticated: open the link that the server printed';
+        const message = loginErrors[viewer === undefined ? 'no-session' : 'expired-token'];
         response.status(401);
         // Plain text, because a browser displays this response directly.
         if (request.path === '/') response.type('text/plain').send(`${message}\n`);
@@ -84,20 +95,19 @@ const loginHandler =
       next();
       return;
     }
-    auth.login(token).then((secret) => {
+    auth.login(token).then((result) => {
       // SameSite is Lax because the link may be clicked on another site, such as a web terminal,
       // and the cookie must be sent with the redirect.
-      if (secret !== undefined)
-        response.cookie(auth.cookieName, secret, { httpOnly: true, sameSite: 'lax', path: '/' });
-      // A browser that already has a session may open a used link again.
-      if (secret !== undefined || auth.viewerOf(request.headers)) response.redirect(303, '/');
-      else
-        response
-          .status(401)
-          .type('text/plain')
-          .send(
-            'This link has already been used. For a new one, run `frontdesk learn link` or `kubectl get --raw /debug/console-link`.\n',
-          );
+      if (result.type === 'session') {
+        const options = { httpOnly: true, sameSite: 'lax', path: '/' } as const;
+        response.cookie(auth.cookieName, result.secret, options).redirect(303, '/');
+        return;
+      }
+      // The owner may open a used link again. Any other session would show another user's view.
+      const viewer = auth.viewerOf(request.headers);
+      const isOwner = viewer !== undefined && viewer.user === undefined;
+      if (result.type === 'used-link' && isOwner) response.redirect(303, '/');
+      else response.status(401).type('text/plain').send(`${loginErrors[result.type]}\n`);
     }, next);
   };
 

@@ -17,6 +17,11 @@ export interface OriginRejection {
   readonly message: string;
 }
 
+export type LoginResult =
+  /** `secret` is the cookie value of the new session. */
+  | { readonly type: 'session'; readonly secret: string }
+  | { readonly type: 'used-link' | 'invalid-token' };
+
 const owner: Viewer = { user: undefined, isStillValid: () => Promise.resolve(true) };
 
 const maxLinks = 64;
@@ -26,6 +31,7 @@ export class SessionAuth {
   readonly #newSecret: () => string;
   readonly #userOfToken: (token: string) => Promise<UserInfo | undefined>;
   readonly #links = new Set<string>();
+  readonly #usedLinks = new Set<string>();
   readonly #sessions = new Map<string, Viewer>();
   #port = 0;
 
@@ -50,9 +56,7 @@ export class SessionAuth {
   /** Returns a single-use login link. */
   newLink(): string {
     const token = this.#newSecret();
-    this.#links.add(token);
-    const [oldest = ''] = this.#links;
-    if (this.#links.size > maxLinks) this.#links.delete(oldest);
+    addLink(this.#links, token);
     return `http://127.0.0.1:${this.#port}/?token=${token}`;
   }
 
@@ -74,16 +78,17 @@ export class SessionAuth {
     return undefined;
   }
 
-  /**
-   * Creates a session and returns its cookie value. Returns undefined if the token is neither an
-   * unused link token nor a valid bearer token.
-   */
-  async login(token: string): Promise<string | undefined> {
-    const isLink = this.#links.delete(token);
-    if (isLink) return this.#createSession();
+  /** Creates a session for the token of an unused link, or for a valid bearer token. */
+  async login(token: string): Promise<LoginResult> {
+    if (this.#usedLinks.has(token)) return { type: 'used-link' };
+    if (this.#links.delete(token)) {
+      addLink(this.#usedLinks, token);
+      return { type: 'session', secret: this.#createSession() };
+    }
     const user = await this.#userOfToken(token);
+    if (user === undefined) return { type: 'invalid-token' };
     const isStillValid = async () => (await this.#userOfToken(token)) !== undefined;
-    return user && this.#createSession({ user, isStillValid });
+    return { type: 'session', secret: this.#createSession({ user, isStillValid }) };
   }
 
   /** Creates an owner session and returns its cookie. */
@@ -127,6 +132,12 @@ export class SessionAuth {
     }
     return undefined;
   }
+}
+
+function addLink(links: Set<string>, token: string): void {
+  links.add(token);
+  const [oldest = ''] = links;
+  if (links.size > maxLinks) links.delete(oldest);
 }
 
 function constantTimeEqual(a: string, b: string): boolean {

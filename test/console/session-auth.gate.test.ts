@@ -33,6 +33,20 @@ describe('console authentication', () => {
     expect(await viewer.get(pathname + search)).toMatchObject({ code: 303 });
   });
 
+  it('shows no other session’s view for a token that does not work', async () => {
+    const link = new URL(page.newLink());
+    const owner = await Viewer.login(link.href);
+    expect(await owner.get('/?token=revoked')).toMatchObject({
+      code: 401,
+      text: expect.stringContaining('neither a valid bearer token nor a link'),
+    });
+    const ada = await Viewer.login(new URL('/?token=secret-of-ada', link).href);
+    expect(await ada.get(link.search)).toMatchObject({
+      code: 401,
+      text: expect.stringContaining('already been used'),
+    });
+  });
+
   it('accepts a link opened from another site, such as a web terminal', async () => {
     const { headers } = await requestConsole(new URL(page.newLink()), {
       headers: { 'sec-fetch-site': 'cross-site' },
@@ -57,7 +71,9 @@ describe('console authentication', () => {
     expect(await requestConsole(new URL('/?token=guess', url))).toMatchObject({ code: 401 });
     for (const path of ['/', '/events', '/keys', '/page.js', '/lab-dialog.js', '/trace'])
       expect(await requestConsole(new URL(path, url))).toMatchObject({ code: 401 });
-    expect((await requestConsole(new URL('/', url))).text).toMatch(/^not authenticated: .*\n$/);
+    expect((await requestConsole(new URL('/', url))).text).toMatch(
+      /^This browser is not signed in.*\n$/,
+    );
   });
 
   it('rejects a foreign Host header', async () => {
@@ -139,6 +155,9 @@ describe('console authentication', () => {
     const ended = once(response, 'end');
     await server.request(`${accounts}/guest`, { method: 'DELETE' });
     await ended;
-    expect(await guest.get('/keys')).toMatchObject({ code: 401 });
+    expect(await guest.get('/keys')).toMatchObject({
+      code: 401,
+      text: expect.stringContaining('is no longer valid'),
+    });
   });
 });
