@@ -44,6 +44,13 @@ export interface LabMember extends MemberState {
   readonly voteCount: number;
 }
 
+/** Everything that the picture shows. */
+export interface LabState {
+  readonly members: readonly LabMember[];
+  readonly messages: readonly PendingMessage[];
+  readonly isRuleOn: boolean;
+}
+
 export interface Delivery extends LabMessage {
   readonly type: 'delivered';
   readonly receipt: { readonly outcome: Verdict; readonly state: MemberState };

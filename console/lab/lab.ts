@@ -25,6 +25,7 @@ import {
   toMemberState,
   type LabEvent,
   type LabMember,
+  type LabState,
   type PendingMessage,
 } from './lab-state.js';
 import { defaultSettings, MemoryDisk, type Member } from './member.js';
@@ -93,6 +94,10 @@ export class Lab {
     return this.#isRuleOn;
   }
 
+  get state(): LabState {
+    return { members: this.listMembers(), messages: this.listMessages(), isRuleOn: this.#isRuleOn };
+  }
+
   get events(): readonly LabEvent[] {
     return this.#events ?? [];
   }
@@ -137,7 +142,7 @@ export class Lab {
     if (command === 'wait' || command === 'tick') return running.length > 0;
     if (command === 'heal') return this.#cutOff.size > 0;
     if (command === (this.#isRuleOn ? 'rule off' : 'rule on')) return true;
-    if (/^(?:deliver|drop)(?: m\d+| \d?->\d)?$/.test(command))
+    if (/^(?:deliver|drop)(?:(?: m\d+){1,100}| \d?->\d)?$/.test(command))
       return pool.some(matching(command.split(' ').slice(1)));
     const [, verb, number = 0] = /^(\w+) (\d)$/.exec(command) ?? [];
     const id = BigInt(number);

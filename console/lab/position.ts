@@ -21,10 +21,34 @@ export const startOf = (experiment: Experiment): Position => ({
   commands: [],
 });
 
-/** Returns the position before the last command or step, or undefined at the start. */
+/**
+ * Returns the position before the last action, or undefined at the start. A position does not say
+ * where a play began, but only a play gives ticks, so those count as one action with their deliveries.
+ */
 export function positionBefore({ experiment, step, commands }: Position): Position | undefined {
-  if (commands.length > 0) return { experiment, step, commands: commands.slice(0, -1) };
-  return step > 0 ? { experiment, step: step - 1, commands } : undefined;
+  if (commands.length === 0) return step > 0 ? { experiment, step: step - 1, commands } : undefined;
+  const lastByHand = commands.findLastIndex((it) => it !== 'tick' && it !== 'deliver');
+  // Without a tick, the index is -1, which removes the last command.
+  return {
+    experiment,
+    step,
+    commands: commands.slice(0, commands.indexOf('tick', lastByHand + 1)),
+  };
+}
+
+/** Returns the last command or step of a position, and the position from which it ran. */
+export function lastActionOf({ experiment, step, commands }: Position): {
+  readonly from: Position;
+  readonly commands: readonly string[];
+} {
+  if (commands.length > 0)
+    return {
+      from: { experiment, step, commands: commands.slice(0, -1) },
+      commands: commands.slice(-1),
+    };
+  const last = experiment.steps[step - 1];
+  const from = { experiment, step: last?.rewindsTo ?? Math.max(0, step - 1), commands };
+  return { from, commands: last?.commands ?? [] };
 }
 
 /**

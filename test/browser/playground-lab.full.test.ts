@@ -6,6 +6,7 @@ import { messageCaption } from '../../console/ui/captions/raft-messages.js';
 import { playAtRandom } from '../console/lab/positions.js';
 import { createSafetyCheck } from '../console/lab/safety-check.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
+import { until } from '../support/until.js';
 import { it } from './console-page.js';
 import { laptopSize, usePlayground } from './playground-page.js';
 
@@ -114,10 +115,11 @@ describeWithBrowser('the picture of the Raft lab', (executablePath) => {
     expect(await lab().locator('.lab-primary').innerText()).toBe('Pause P');
   });
 
-  it('has the caption, the picture and Play on the screen of a phone', async () => {
+  it('shows the prediction on a phone, and during a play the caption, the picture and the logs', async () => {
     await ui.page.setViewportSize({ width: 390, height: 664 });
     await ui.page.evaluate(() => (location.hash = 'lab=partition&step=3'));
-    await untilCaption('S2 notes');
+    await untilCaption('S2 commits');
+    const prediction = lab().locator('.prediction button');
     const findHidden = (elements: Element[]) =>
       elements
         .filter((it) => {
@@ -125,7 +127,14 @@ describeWithBrowser('the picture of the Raft lab', (executablePath) => {
           return !it.contains(document.elementFromPoint(x + width / 2, y + height - 8));
         })
         .map((it) => it.textContent);
-    const parts = lab().locator('.lab-caption, .lab-member, .lab-primary');
-    expect(await parts.evaluateAll(findHidden)).toEqual([]);
+    // The lab scrolls after it has drawn the step.
+    const expectVisible = async (elements) => {
+      await until(async () => (await elements.evaluateAll(findHidden)).length === 0);
+      expect(await elements.count()).toBeGreaterThan(1);
+    };
+    await expectVisible(prediction);
+    await button('Play').click();
+    const parts = lab().locator('.lab-caption, .lab-member, .lab-logs > div, .lab-primary');
+    await expectVisible(parts);
   });
 });

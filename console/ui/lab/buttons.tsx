@@ -27,10 +27,7 @@ interface CommandButtonProps extends ControlsProps {
 }
 
 export const CommandButton = ({ controls, command, label }: CommandButtonProps) => (
-  <Button
-    isEnabled={controls.lab.value.allows(command)}
-    onPress={controls.run.bind(controls, command)}
-  >
+  <Button isEnabled={controls.lab.value.allows(command)} onPress={() => controls.run(command)}>
     {label}
   </Button>
 );

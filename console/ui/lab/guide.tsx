@@ -1,5 +1,5 @@
 // The script of an experiment: the last step's result, the next step, and a picture of the goal.
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { pluralize } from '../../../runtime/text/pluralize.js';
 import { experiments } from '../../lab/experiments/experiments.js';
 import { replay } from '../../lab/position.js';
@@ -35,14 +35,14 @@ const definitions = {
 
 export function Guide({ controls, player }: PlayerProps) {
   const { experiment, step } = controls.position.value;
-  const element = useRef<HTMLElement>(null);
-  // On a phone, the guide scrolls, and a step's result is at its top.
-  useLayoutEffect(() => {
-    element.current?.scrollTo({ top: 0 });
+  const script = useRef<HTMLDivElement>(null);
+  // On a phone, the script is below the picture. The dialog opens only after its children's effects.
+  useEffect(() => {
+    script.current?.scrollIntoView({ block: 'nearest' });
   }, [experiment, step]);
   return (
-    <aside aria-label="Guide" ref={element}>
-      <div class="lab-script" aria-live="polite">
+    <aside aria-label="Guide">
+      <div class="lab-script" aria-live="polite" ref={script}>
         <Script controls={controls} />
       </div>
       <ScriptButtons controls={controls} player={player} />
@@ -78,10 +78,8 @@ function Script({ controls }: ControlsProps) {
     <>
       {controls.hasLeftScript ? (
         <p>
-          You are {pluralize(position.commands.length, 'command')} away from the script.{' '}
-          {next &&
-            next.rewindsTo === undefined &&
-            'Finish the step by hand to continue the script, or try something else.'}
+          You are {pluralize(position.commands.length, 'command')} away from the script. Try
+          anything you like, or go back to it.
         </p>
       ) : (
         <LastResult controls={controls} />
@@ -123,23 +121,24 @@ function LastResult({ controls }: ControlsProps) {
   );
 }
 
+/** A script always has both buttons, so that neither moves under the pointer when a play begins. */
 function ScriptButtons({ controls, player }: PlayerProps) {
-  const { experiment, step, commands } = controls.position.value;
-  const isPlaying = player.isPlaying.value;
-  const isInStep = controls.remaining.value.length > 0 && (isPlaying || commands.length > 0);
-  const isFinished = step > 0 && step === experiment.steps.length;
+  const { experiment, step } = controls.position.value;
+  const hasNextStep = step < experiment.steps.length;
   const next = experiments[experiments.indexOf(experiment) + 1] ?? experiments[0];
   return (
-    <p class="lab-buttons lab-play">
+    <p class="lab-play">
       <Button isPrimary onPress={player.toggle}>
-        {isPlaying ? 'Pause' : 'Play'} <kbd>P</kbd>
+        {player.isPlaying.value ? 'Pause' : 'Play'} <kbd>P</kbd>
       </Button>
-      {(isInStep || controls.hasLeftScript) && (
+      {hasNextStep && (
         <Button onPress={controls.followScript}>
-          {isInStep ? 'Skip to the result' : 'Back to the script'} <kbd>N</kbd>
+          {controls.hasLeftScript ? 'Back to the script' : 'Skip to the result'} <kbd>N</kbd>
         </Button>
       )}
-      {isFinished && <Button onPress={controls.start.bind(controls, next)}>Next experiment</Button>}
+      {!hasNextStep && step > 0 && (
+        <Button onPress={controls.start.bind(controls, next)}>Next experiment</Button>
+      )}
     </p>
   );
 }

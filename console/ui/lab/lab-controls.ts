@@ -3,22 +3,37 @@ import { computed, signal } from '@preact/signals';
 import type { Experiment, ExperimentStep } from '../../lab/experiments/experiment.js';
 import { experiments } from '../../lab/experiments/experiments.js';
 import { parseLink } from '../../lab/link.js';
-import { maxCommands, positionBefore, replay, startOf, type Position } from '../../lab/position.js';
-import { asPlayed, findPointInStep, listRemainingCommands } from '../../lab/script.js';
-import { captionOf } from './caption.js';
-import { looksSame } from './looks-same.js';
+import {
+  lastActionOf,
+  maxCommands,
+  positionBefore,
+  replay,
+  startOf,
+  type Position,
+} from '../../lab/position.js';
+import { listRemainingCommands } from '../../lab/script.js';
+import { captionOf, type LabCaption } from './caption.js';
 
 export class LabControls {
   readonly position = signal(startOf(experiments[0]));
   readonly lab = computed(() => replay(this.position.value));
-  readonly caption = computed(() => captionOf(replay(asPlayed(this.position.value))));
+  readonly caption = computed((): LabCaption => {
+    const { from, commands } = lastActionOf(this.position.value);
+    if (commands.length > 0) return captionOf(replay(from).state, commands, this.lab.value.state);
+    const isStart = this.position.value.step === 0;
+    const text = isStart
+      ? 'Time is stopped until you press Play.'
+      : `The lab is back at the result of step ${from.step}.`;
+    return { text, isRoutine: true };
+  });
   /** The commands that a play of the script's next step has yet to give. */
-  readonly remaining = computed(() => listRemainingCommands(this.position.value));
-  /** The positions that Redo returns to, the nearest first. */
-  readonly undone = signal<readonly Position[]>([]);
+  readonly remaining = computed(() => listRemainingCommands(this.position.value) ?? []);
   readonly choices = signal<ReadonlyMap<ExperimentStep, number>>(new Map());
   /** A message about the last action, such as a link that did not open. */
   readonly notice = signal('');
+  /** The positions before the student's actions, and those that Redo returns to, the nearest first. */
+  readonly #earlier = signal<readonly Position[]>([]);
+  readonly #undone = signal<readonly Position[]>([]);
 
   get hasLeftScript(): boolean {
     const { experiment, step, commands } = this.position.value;
@@ -33,84 +48,104 @@ export class LabControls {
     return !this.hasLeftScript && experiment.steps[step]?.rewindsTo !== undefined;
   }
 
+  get canUndo(): boolean {
+    return this.#undoTarget !== undefined;
+  }
+
+  get canRedo(): boolean {
+    return this.#undone.value.length > 0;
+  }
+
+  /** The actions that led to a link are not known, so Undo then derives them from the position. */
+  get #undoTarget(): Position | undefined {
+    return this.#earlier.value[0] ?? positionBefore(this.position.value);
+  }
+
   followLink(fragment: string): void {
     const link = parseLink(fragment);
-    if (link.type === 'valid') this.goTo(link.position);
+    if (link.type === 'valid') this.open(link.position);
     else this.notice.value = `The link was not opened, because ${link.reason}.`;
   }
 
-  goTo(position: Position, undone: readonly Position[] = []): void {
-    this.position.value = position;
-    this.undone.value = undone;
-    this.notice.value = '';
-  }
-
-  /** Adds a command to the position. Returns false if the lab forbids it or has no room for it. */
-  append(command: string): boolean {
-    const position = this.position.value;
-    if (!this.lab.value.allows(command)) return false;
-    if (position.commands.length >= maxCommands) {
-      this.notice.value = `The lab holds at most ${maxCommands} commands. Undo some, or start again.`;
-      return false;
-    }
-    this.goTo({ ...position, commands: [...position.commands, command] });
-    return true;
+  /** Shows a position, and forgets the earlier actions. */
+  open(position: Position): void {
+    this.#show(position, [], []);
   }
 
   /**
-   * Runs a command of the student. A step that has been done by hand counts as run, and so does a
-   * first part of it, in any order, so that Play can do the rest.
+   * Runs a command. A step counts as run once its result is reached. Returns false if the lab
+   * forbids the command or has no room for it.
+   * @param continuesAction Set for the later commands of a play, which one Undo takes back together.
    */
-  run(command: string): void {
-    if (!this.append(command)) return;
-    const next = this.#positionAfterStep();
-    if (next && looksSame(this.lab.value, replay(next))) this.goTo(next);
-    else if (this.hasLeftScript) {
-      const point = findPointInStep(this.position.value, (lab) => looksSame(this.lab.value, lab));
-      if (point) this.goTo(point);
+  run(command: string, continuesAction = false): boolean {
+    const { experiment, step, commands } = this.position.value;
+    if (!this.lab.value.allows(command)) return false;
+    if (commands.length >= maxCommands) {
+      this.notice.value = `The lab holds at most ${maxCommands} commands. Undo some, or start again.`;
+      return false;
     }
+    const next = { experiment, step, commands: [...commands, command] };
+    const isStepDone = listRemainingCommands(next)?.length === 0;
+    this.#act(isStepDone ? { experiment, step: step + 1, commands: [] } : next, continuesAction);
+    return true;
   }
+
+  /** A script that switches the rule itself continues with its ending for the chosen setting. */
+  readonly switchRule = (): void => {
+    const { experiment, step, commands } = this.position.value;
+    const { isRuleOn } = this.lab.value;
+    const index = experiment.steps.findIndex((it) => it.commands.includes('rule off'));
+    const isInScript = commands.length === 0 || this.remaining.value.length > 0;
+    if (index === -1 || !isInScript) {
+      this.run(isRuleOn ? 'rule off' : 'rule on');
+      return;
+    }
+    const target = isRuleOn ? index + 1 : (experiment.steps[index]?.rewindsTo ?? index);
+    this.#act({ experiment, step: target, commands: [] });
+    if (target !== step + 1)
+      this.notice.value = `The script continues at step ${target + 1}, with the rule ${isRuleOn ? 'off' : 'on'}. Undo returns.`;
+  };
 
   choose(step: ExperimentStep, choice: number): void {
     this.choices.value = new Map(this.choices.value).set(step, choice);
   }
 
-  finishStep(): void {
-    const next = this.#positionAfterStep();
-    if (next) this.goTo(next);
-  }
-
-  /** Takes back the student's own commands if there are any, and otherwise finishes the next step. */
+  /** Takes back the student's own commands if they have left the script, or else finishes the step. */
   readonly followScript = (): void => {
-    if (this.hasLeftScript) this.#goBackTo({ ...this.position.value, commands: [] });
-    else this.finishStep();
+    const { experiment, step } = this.position.value;
+    if (step < experiment.steps.length)
+      this.#act({ experiment, step: this.hasLeftScript ? step : step + 1, commands: [] });
   };
 
   readonly undo = (): void => {
-    const previous = positionBefore(this.position.value);
-    if (previous) this.#goBackTo(previous);
+    const previous = this.#undoTarget;
+    if (previous)
+      this.#show(previous, this.#earlier.value.slice(1), [
+        this.position.value,
+        ...this.#undone.value,
+      ]);
   };
 
   readonly redo = (): void => {
-    const [next, ...later] = this.undone.value;
-    if (next) this.goTo(next, later);
+    const [next, ...later] = this.#undone.value;
+    if (next) this.#show(next, [this.position.value, ...this.#earlier.value], later);
   };
 
   start(experiment: Experiment): void {
     this.choices.value = new Map();
-    this.#goBackTo(startOf(experiment));
+    this.#act(startOf(experiment));
   }
 
-  #positionAfterStep(): Position | undefined {
-    const { experiment, step } = this.position.value;
-    return step < experiment.steps.length
-      ? { experiment, step: step + 1, commands: [] }
-      : undefined;
+  #act(position: Position, continuesAction = false): void {
+    const earlier = this.#earlier.value;
+    this.#show(position, continuesAction ? earlier : [this.position.value, ...earlier], []);
   }
 
-  /** Redo returns to the present position, so no button loses the student's commands. */
-  #goBackTo(position: Position): void {
-    this.goTo(position, [this.position.value, ...this.undone.value]);
+  #show(position: Position, earlier: readonly Position[], undone: readonly Position[]): void {
+    this.#earlier.value = earlier;
+    this.#undone.value = undone;
+    this.notice.value = '';
+    this.position.value = position;
   }
 }
 

@@ -5,6 +5,7 @@ import { experiments } from '../../lab/experiments/experiments.js';
 import { formatLink } from '../../lab/link.js';
 import { positionBefore } from '../../lab/position.js';
 import type { AppState } from '../state/app-state.js';
+import { isLabLink } from '../state/open-lab.js';
 import { Button } from './buttons.js';
 import { Guide } from './guide.js';
 import { LabControls } from './lab-controls.js';
@@ -31,7 +32,12 @@ const player = new Player(controls, {
 document.addEventListener('visibilitychange', player.pause);
 const container = document.createElement('div');
 
-export function showLab(app: AppState, link: string | undefined): void {
+/** The page's own link, which closing the lab puts back in the address bar. */
+let pageLink = '';
+
+/** @param previousLink The URL fragment before the lab was asked for. */
+export function showLab(app: AppState, link: string | undefined, previousLink: string): void {
+  if (!isLabLink(previousLink)) pageLink = previousLink;
   // Like a link, the tab adds a history entry, so that Back closes the lab and not the page.
   if (link === undefined) history.pushState(undefined, '', formatLink(controls.position.value));
   else controls.followLink(link);
@@ -46,7 +52,7 @@ export function hideLab(): void {
 
 function onClose(): void {
   hideLab();
-  history.replaceState(undefined, '', '#');
+  history.replaceState(undefined, '', pageLink || '#');
 }
 
 function updateUrl(): void {
@@ -102,6 +108,11 @@ function LabDialog({ app }: { readonly app: AppState }) {
       cancelAnimationFrame(frame);
     };
   }, [controls.position.value]);
+  // On a small screen, the picture may be scrolled out of view when a play begins.
+  useLayoutEffect(() => {
+    if (player.isPlaying.value)
+      dialog.current?.querySelector('.lab-caption')?.scrollIntoView({ block: 'nearest' });
+  }, [player.isPlaying.value]);
   return (
     <dialog
       id="lab"
@@ -161,12 +172,7 @@ function Toolbar() {
         ))}
       </select>
       {hasRuleSwitch && (
-        <button
-          type="button"
-          role="switch"
-          aria-checked={isRuleOn}
-          onClick={controls.run.bind(controls, isRuleOn ? 'rule off' : 'rule on')}
-        >
+        <button type="button" role="switch" aria-checked={isRuleOn} onClick={controls.switchRule}>
           Current-term rule: <b>{isRuleOn ? 'on' : 'off'}</b>
         </button>
       )}
@@ -178,8 +184,8 @@ function Toolbar() {
 /** A lab in which nothing has happened yet has no use for these. */
 function HistoryButtons() {
   const position = controls.position.value;
-  const canUndo = positionBefore(position) !== undefined;
-  const canRedo = controls.undone.value.length > 0;
+  const { canUndo, canRedo } = controls;
+  const hasBegun = positionBefore(position) !== undefined;
   if (!canUndo && !canRedo) return null;
   return (
     <>
@@ -189,7 +195,7 @@ function HistoryButtons() {
       <Button isEnabled={canRedo} onPress={controls.redo}>
         Redo <kbd>R</kbd>
       </Button>
-      <Button isEnabled={canUndo} onPress={controls.start.bind(controls, position.experiment)}>
+      <Button isEnabled={hasBegun} onPress={controls.start.bind(controls, position.experiment)}>
         Start again
       </Button>
       <Button onPress={() => void copyLink()}>Copy link</Button>

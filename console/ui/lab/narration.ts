@@ -137,6 +137,9 @@ export function describeCommand(command: string): string[] {
   return text === undefined ? [] : [text];
 }
 
+export const describeStop = (name: string): string =>
+  `${name} stops with an error, because a message shows that the leader’s log lacks a committed entry`;
+
 const aboutMessage = (message: LabMessage, outcome: string): NarrationLine[] => [
   { tone: 'message', text: `${messageCaption(message).headline}. ${outcome}` },
 ];
@@ -157,9 +160,7 @@ export function narrate(event: LabEvent): NarrationLine[] {
       return aboutMessage(event, `Lost: ${event.to} is down.`);
     case 'partitioned':
       return aboutMessage(event, `Lost: ${event.to} is on the other side of the partition.`);
-    case 'stopped': {
-      const text = `${event.name} stops with an error, because a message shows that the leader’s log lacks a committed entry.`;
-      return [{ tone: 'error', text }];
-    }
+    case 'stopped':
+      return [{ tone: 'error', text: `${describeStop(event.name)}.` }];
   }
 }

@@ -22,11 +22,13 @@ export class Player {
   readonly #timer: Timer;
   #cancelTimer: (() => void) | undefined;
   #isRunningCommand = false;
+  /** One Undo takes back all commands of a play. */
+  #hasRunCommand = false;
 
   constructor(controls: LabControls, timer: Timer) {
     this.#controls = controls;
     this.#timer = timer;
-    // Any other change of the position stops the play: the end of a step, Undo or a link.
+    // Any other change of the position stops the play: Undo, a link or a command by hand.
     controls.position.subscribe(() => {
       if (!this.#isRunningCommand) this.pause();
     });
@@ -35,10 +37,11 @@ export class Player {
   readonly play = (): void => {
     this.pause();
     if (this.#controls.mustRewind) {
-      this.#controls.finishStep();
+      this.#controls.followScript();
       return;
     }
     this.isPlaying.value = true;
+    this.#hasRunCommand = false;
     this.#beginCommand();
   };
 
@@ -69,15 +72,13 @@ export class Player {
   #finishCommand(command: string): void {
     const controls = this.#controls;
     this.upcoming.value = undefined;
-    if (controls.remaining.value.length === 1) {
-      controls.finishStep();
-      return;
-    }
+    const { step } = controls.position.value;
     this.#isRunningCommand = true;
-    const isAccepted = controls.append(command);
+    const isAccepted = controls.run(command, this.#hasRunCommand);
     this.#isRunningCommand = false;
+    this.#hasRunCommand = true;
     // A command is refused if all members are down, or if the position is full.
-    if (!isAccepted) this.pause();
+    if (!isAccepted || controls.position.value.step !== step) this.pause();
     else this.#cancelTimer = this.#timer.after(this.#timeToLook(), this.#beginCommand.bind(this));
   }
 

@@ -8,7 +8,11 @@ const loadLab = () => import('../lab/lab-dialog.js');
 let lab: Awaited<ReturnType<typeof loadLab>> | undefined;
 
 /** Without a link, the lab continues where it was closed. */
-export async function openLab(app: AppState, link?: string): Promise<void> {
+export async function openLab(
+  app: AppState,
+  link?: string,
+  previousLink = location.hash,
+): Promise<void> {
   try {
     lab = await loadLab();
   } catch {
@@ -16,14 +20,16 @@ export async function openLab(app: AppState, link?: string): Promise<void> {
     return;
   }
   const hasLeftWhileLoading = link !== undefined && link !== location.hash;
-  if (!hasLeftWhileLoading) lab.showLab(app, link);
+  if (!hasLeftWhileLoading) lab.showLab(app, link, previousLink);
 }
 
 export function followLabLinks(app: AppState): void {
-  const follow = (): void => {
-    if (isLabLink(location.hash)) void openLab(app, location.hash);
+  const follow = (previousLink: string): void => {
+    if (isLabLink(location.hash)) void openLab(app, location.hash, previousLink);
     else lab?.hideLab();
   };
-  addEventListener('hashchange', follow);
-  follow();
+  addEventListener('hashchange', ({ oldURL }) => {
+    follow(new URL(oldURL).hash);
+  });
+  follow('');
 }

@@ -4,7 +4,6 @@ import { expect, it } from '@jest/globals';
 import { election } from '../../../console/lab/experiments/experiment.js';
 import { findLeaderOf } from '../../../console/lab/lab-state.js';
 import type { Lab } from '../../../console/lab/lab.js';
-import { captionOf } from '../../../console/ui/lab/caption.js';
 import { describeContent, narrate } from '../../../console/ui/lab/narration.js';
 import { labAt, playAtRandom } from './positions.js';
 import { createSafetyCheck } from './safety-check.js';
@@ -14,14 +13,7 @@ const seeds = Array.from({ length: Number(process.env['RUNS'] ?? 50) }, (_, n) =
 function checkTexts(lab: Lab): void {
   const lines = lab.events.flatMap(narrate).map(({ text }) => text);
   assert(lines.length > 0 || lab.events.length === 0, 'each command is narrated');
-  const caption = captionOf(lab).text;
-  assert.match(caption, /^[A-Z][^.]+\.$/, 'the caption is one sentence');
-  const texts = [
-    caption,
-    ...lines,
-    ...lab.listMessages().map(describeContent),
-    lab.findViolation(),
-  ];
+  const texts = [...lines, ...lab.listMessages().map(describeContent), lab.findViolation()];
   assert.doesNotMatch(texts.join('\n'), /undefined|NaN|Infinity|term \?|entry 0/);
 }
 

@@ -1,17 +1,80 @@
+// RUNS sets the number of random runs.
 import { expect, it } from '@jest/globals';
+import type { LabState } from '../../../../console/lab/lab-state.js';
+import type { Lab } from '../../../../console/lab/lab.js';
+import { lastActionOf, replay, type Position } from '../../../../console/lab/position.js';
+import { experimentNames } from '../../../../console/lessons/experiment-titles.js';
 import { captionOf } from '../../../../console/ui/lab/caption.js';
-import { labAt } from '../../lab/positions.js';
+import { labAt, playAtRandom, positionAt } from '../../lab/positions.js';
+import { checkCaption } from './check-caption.js';
 
-it('a pre-candidate with one granted pre-vote is said to need more', () => {
-  expect(captionOf(labAt('5', 0, 'wait', 'deliver ->2', 'deliver ->1')).text).toBe(
-    'S1 starts an election only when 3 members, including itself, would vote for it.',
-  );
-});
+function checkedCaptionAt(position: Position): string {
+  const { from, commands } = lastActionOf(position);
+  const [before, after] = [replay(from).state, replay(position).state];
+  const { text } = captionOf(before, commands, after);
+  checkCaption(text, before, after);
+  return text;
+}
+
+it('in random runs, each member, role and term of a caption agrees with the state', () => {
+  const forms = new Set<string>();
+  for (let seed = 1; seed <= Number(process.env['RUNS'] ?? 100); seed++) {
+    let before: LabState;
+    const onCommand = (lab: Lab): void => {
+      const [after, [event]] = [lab.state, lab.events];
+      if (before && event.type === 'command') {
+        const { text } = captionOf(before, [event.command], after);
+        checkCaption(text, before, after);
+        forms.add(text.replace(/\d+/g, ''));
+      }
+      before = after;
+    };
+    playAtRandom(seed, { length: 60, switchesRule: seed % 4 === 0, onCommand });
+  }
+  expect(forms.size).toBeGreaterThan(100);
+}, 120_000);
 
 it.each([
-  [['restart 3'], 'S2 leads, and its regular heartbeats restart the timers of its followers.'],
-  [['restart 3', 'separate 3'], 'S3 gets no heartbeats, so its timer runs down.'],
-])('a member of an earlier term gets heartbeats unless it is cut off: %j', (commands, text) => {
-  const missedTerm = ['timeout 1', 'stabilize', 'crash 3', 'timeout 2', 'stabilize'];
-  expect(captionOf(labAt('3', 0, ...missedTerm, ...commands, 'tick')).text).toBe(text);
+  'S2 has the votes of a majority, so it is the leader of term 1.',
+  'S1 has the votes of a majority, so it is the leader of term 2.',
+  'S1 becomes a candidate in term 1: it votes for itself.',
+  'S1 does something else.',
+])('checkCaption fails "%s" after S1 has won term 1', (text) => {
+  const [before, after] = [labAt('election').state, labAt('election', 1).state];
+  expect(() => checkCaption(text, before, after)).toThrow('contradicts');
+});
+
+it.each(experimentNames)('each step of %s ends on a caption about its outcome', (name) => {
+  for (const [n, { commands }] of positionAt(name).experiment.steps.entries())
+    if (commands.length > 0)
+      expect(checkedCaptionAt(positionAt(name, n + 1))).not.toMatch(/ tells? |heartbeats|No role/);
+});
+
+const elected = ['timeout 1', 'stabilize'];
+const missedTerm = [...elected, 'crash 3', 'timeout 2', 'stabilize', 'restart 3'];
+
+it.each([
+  [
+    ['wait', 'crash 2', 'crash 3', 'stabilize'],
+    'S1 starts an election only when 2 members, including itself, would vote for it.',
+  ],
+  [[...missedTerm, 'tick'], 'S2 leads term 2, and its heartbeats restart the timers of S1 and S3.'],
+  [
+    [...missedTerm, 'separate 3', 'tick'],
+    'S3 gets no heartbeats from a current leader, so its timer runs down.',
+  ],
+  [
+    [...elected, 'crash 2', 'crash 3', 'tick'],
+    'S1 leads term 1, but its heartbeats reach no follower.',
+  ],
+  [
+    [...elected, 'crash 2', 'crash 3', 'write 1', 'stabilize'],
+    'S1 cannot commit entry 2 yet: only S1 has it, and a majority is 2.',
+  ],
+  [
+    ['timeout 1', 'timeout 2', 'timeout 2', 'stabilize'],
+    'S2 has the votes of a majority, so it is the leader of term 2.',
+  ],
+])('with three members, %j ends on "%s"', (commands, text) => {
+  expect(checkedCaptionAt(positionAt('3', 0, ...commands))).toBe(text);
 });

@@ -26,7 +26,7 @@ it('the next step runs only after a return to the script', () => {
 
 function runByHand(start: Position, commands: readonly string[]): Position {
   const controls = new LabControls();
-  controls.goTo(start);
+  controls.open(start);
   for (const command of commands) controls.run(command);
   return controls.position.value;
 }
@@ -44,20 +44,55 @@ it('a step counts in another order, and with a message left for a member that is
 });
 
 it.each([
-  [0, ['separate 5', 'separate 1'], ['separate 1', 'separate 5']],
-  [0, ['separate 5', 'separate 1', 'write 1'], ['separate 1', 'separate 5', 'write 1']],
-  [3, ['rejoin 1', 'rejoin 5', 'heartbeat 2'], ['heal', 'heartbeat 2']],
-])('after step %d of the partition, %j stays in the script', (step, byHand, scripted) => {
-  expect(runByHand(positionAt('partition', step), byHand)).toEqual(
-    positionAt('partition', step, ...scripted),
-  );
+  ['partition', 0, ['separate 5', 'separate 1', 'write 1']],
+  ['partition', 3, ['rejoin 1', 'rejoin 5', 'heartbeat 2']],
+  ['election', 0, ['wait', 'deliver m2']],
+  ['election', 0, ['wait', 'deliver m1', 'deliver m5', 'deliver ->3', 'deliver ->1']],
+  ['figure-7', 3, ['deliver ->5']],
+])('in %s after step %d, the script can finish what %j has begun', (name, step, byHand) => {
+  const controls = new LabControls();
+  controls.open(runByHand(positionAt(name, step), byHand));
+  expect(controls.position.value).toEqual(positionAt(name, step, ...byHand));
+  while (controls.position.value.step === step && !controls.hasLeftScript)
+    controls.run(controls.remaining.value[0]);
+  expect(controls.position.value).toEqual(positionAt(name, step + 1));
 });
 
-it('commands that cancel each other do not count as a part of the step', () => {
-  const commands = ['crash 3', 'restart 3'];
-  expect(runByHand(positionAt('election'), commands)).toEqual(
-    positionAt('election', 0, ...commands),
-  );
+it.each([0, 6, 11])('after step %d of figure 8, the rule’s switch stays in the script', (step) => {
+  const controls = new LabControls();
+  controls.open(positionAt('figure-8', step));
+  controls.switchRule();
+  expect(controls.position.value).toEqual(positionAt('figure-8', 12));
+  controls.switchRule();
+  expect(controls.position.value).toEqual(positionAt('figure-8', 6));
+});
+
+it('one Undo takes back each kind of action', () => {
+  const controls = new LabControls();
+  controls.open(positionAt('figure-8', 1));
+  const actions = [
+    () => controls.run('crash 2'),
+    controls.followScript,
+    controls.followScript,
+    controls.switchRule,
+    () => controls.start(positionAt('3').experiment),
+  ];
+  const earlier = actions.map((act) => {
+    const position = controls.position.value;
+    act();
+    return position;
+  });
+  for (const position of earlier.reverse()) {
+    controls.undo();
+    expect(controls.position.value).toBe(position);
+  }
+});
+
+it('after a reload, Undo takes back the ticks and deliveries of a play together', () => {
+  const controls = new LabControls();
+  controls.open(positionAt('3', 0, 'crash 3', ...Array(15).fill('tick'), 'deliver', 'tick'));
+  controls.undo();
+  expect(controls.position.value).toEqual(positionAt('3', 0, 'crash 3'));
 });
 
 it('a step does not count if the wrong member gets the write', () => {
@@ -69,7 +104,7 @@ it('a step does not count if the wrong member gets the write', () => {
 
 it('a command that a link could not hold is refused with a notice', () => {
   const controls = new LabControls();
-  controls.goTo(positionAt('3', 0, ...Array(maxCommands).fill('timeout 1')));
+  controls.open(positionAt('3', 0, ...Array(maxCommands).fill('timeout 1')));
   controls.run('drop');
   expect(controls.position.value.commands).toHaveLength(maxCommands);
   expect(controls.notice.value).toMatch('at most 1000 commands');

@@ -12,7 +12,7 @@ function startPlaying(position: Position) {
   const clock = new SteppedClock();
   const controls = new LabControls();
   const player = new Player(controls, clock);
-  controls.goTo(position);
+  controls.open(position);
   player.play();
   return { clock, controls, player };
 }
@@ -26,20 +26,20 @@ it('one play shows a whole election with a sentence for each moment, and then st
     'Time is stopped until you press Play.',
     'There is no leader, so the timers run down as time passes.',
     'The timer of S1 runs out, so it becomes a pre-candidate: it asks whether the others would vote for it.',
-    'S2, S3, S4 and S5 hear from no leader either, and would vote for S1.',
-    'S1 becomes a candidate for leader: it starts term 1, votes for itself, and asks the others for their votes.',
-    'S2, S3, S4 and S5 vote for S1, and can vote for no other member in term 1.',
-    'More than half of the members have voted for S1, so it is the leader of term 1.',
+    'S2, S3, S4 and S5 would vote for S1.',
+    'S1 becomes a candidate in term 1: it votes for itself, and asks the others for their votes.',
+    'S2, S3, S4 and S5 vote for S1 in term 1.',
+    'S1 has the votes of a majority, so it is the leader of term 1.',
   ]);
   expect(controls.position.value).toEqual(positionAt('election', 1));
   expect([player.isPlaying.value, clock.timerCount]).toEqual([false, 0]);
 });
 
 it.each([
-  [0, 'S1 cannot commit entry 3 yet: it knows of only 2 of the 3 copies that it needs.'],
-  [1, 'S2 notes how much of its log each follower has.'],
+  [0, 'S1 cannot commit entry 3 yet: only S1 and S5 have it, and a majority is 3.'],
+  [1, 'S2 has the votes of a majority, so it is the leader of term 2.'],
 ])(
-  'a play of the partition after step %i ends with the caption of its last round',
+  'a play of the partition after step %i ends with the outcome of the whole step',
   (step, text) => {
     const { clock, controls } = startPlaying(positionAt('partition', step));
     clock.advance(90_000);
@@ -51,11 +51,29 @@ it.each([
 it.each(experimentNames)('the commands of a play lead to the result of each step of %s', (name) => {
   for (const [step, { rewindsTo }] of positionAt(name).experiment.steps.entries()) {
     if (rewindsTo !== undefined) continue;
-    const played = labAt(name, step, ...listRemainingCommands(positionAt(name, step)));
+    const commands = listRemainingCommands(positionAt(name, step));
+    // A play asks again after each command, and must not end the step early.
+    for (const n of commands.keys())
+      expect(listRemainingCommands(positionAt(name, step, ...commands.slice(0, n)))).toEqual(
+        commands.slice(n),
+      );
+    const played = labAt(name, step, ...commands);
     const result = labAt(name, step + 1);
     expect(played.listMembers()).toEqual(result.listMembers());
     expect(played.listMessages()).toEqual(result.listMessages());
   }
+});
+
+it('one Undo takes back a whole play, and one Redo brings it back', () => {
+  const { clock, controls, player } = startPlaying(positionAt('election', 4, 'crash 1'));
+  clock.advance(40_000);
+  player.pause();
+  const played = controls.position.value;
+  expect(played.commands.length).toBeGreaterThan(20);
+  controls.undo();
+  expect(controls.position.value).toEqual(positionAt('election', 4, 'crash 1'));
+  controls.redo();
+  expect(controls.position.value).toBe(played);
 });
 
 it('a step that rewinds runs at once', () => {
@@ -68,7 +86,7 @@ it('a step that rewinds runs at once', () => {
 
 it.each([
   ['Pause', ({ player }) => player.toggle(), 11],
-  ['Undo', ({ controls }) => controls.undo(), 10],
+  ['Undo', ({ controls }) => controls.undo(), 0],
   ['a link', ({ controls }) => controls.followLink(formatLink(controls.position.value)), 11],
 ])('%s stops a play in the middle, and Play finishes the step', (_name, interrupt, count) => {
   const playing = startPlaying(positionAt('election'));
