@@ -45,6 +45,7 @@ export function formatDescription({
   const conditions = getObjects(object, 'status', 'conditions');
   const lines = [
     ...describeMetadata(object, nowMs),
+    ...describeImages(object),
     ...describeFields(object),
     ...(conditions.length === 0 ? [] : section('Conditions', conditionTable(conditions, nowMs))),
     ...related.flatMap((it) => section(it.heading, relatedTable(it))),
@@ -88,6 +89,16 @@ function describeMetadata(object: KubeObject, nowMs: number): string[] {
     ...field('Owned By', owners),
     ...field('Finalizers', object.metadata.finalizers ?? []),
   ];
+}
+
+/** Kubernetes' tutorials look for kubectl's `Image:` lines of a Pod or a workload. */
+function describeImages(object: KubeObject): string[] {
+  const podSpec = getObject(object, 'spec', 'template', 'spec') ?? getObject(object, 'spec');
+  const lines = getObjects(podSpec, 'containers').flatMap((container) => [
+    `${getString(container, 'name')}:`,
+    indent(`Image: ${getString(container, 'image')}`),
+  ]);
+  return lines.length === 0 ? [] : section('Containers', lines);
 }
 
 /** Each top-level field, such as `spec` or `data`, is a section in YAML. `status` comes last. */

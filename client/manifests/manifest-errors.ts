@@ -188,6 +188,9 @@ function findProblems(
       : [];
   }
   if (!(error instanceof ServerError)) return [];
+  const { kind, name } = error.status?.details ?? {};
+  if (error.code === 404 && kind === 'namespaces' && name === object.metadata.namespace)
+    return [{ code: 'missing-reference', path: ['metadata', 'namespace'], message: error.message }];
   if (!decodingError.test(error.message))
     return explainCauses(causes.slice(0, maxProblems), subject, context);
   const found = checkObject(subject, context).filter(({ severity }) => severity !== 'warning');

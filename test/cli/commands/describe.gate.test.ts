@@ -20,6 +20,8 @@ it('shows the fields, the conditions, the dependents and the Events of a Deploym
   expect(stdout).toMatch(/^ {2}Normal +ScalingReplicaSet +\d+s +deployment-controller +Scaled up/m);
   expect(stdout).not.toMatch(/managedFields|resources: {}|conditions:/);
   expect((await run('describe pod web-')).stdout).toMatch(/^Owned By: +ReplicaSet\/web-/m);
+  for (const text of [stdout, (await run('describe pods')).stdout])
+    expect(text).toContain('\nContainers:\n  nginx:\n    Image: nginx\n');
   expect((await run('describe pod/web-')).stderr).toContain('pods "web-" not found');
 });
 

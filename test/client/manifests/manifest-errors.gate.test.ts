@@ -72,6 +72,11 @@ it.each([
   },
 );
 
+it('apply reports a missing namespace at the line that names it', async () => {
+  const text = valid.replace('  name: web\n', '  name: web\n  namespace: none\n');
+  expect(await apply(text)).toMatch(/^document 2, line 10: .*namespaces "none" not found/);
+});
+
 it('apply finds the line of a field in an item of a JSON list', async () => {
   const item = (name, data) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data });
   const list = { apiVersion: 'v1', kind: 'List', items: [item('a', {}), item('b', { on: true })] };
