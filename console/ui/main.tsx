@@ -3,7 +3,8 @@ import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { LessonDrawer } from './components/lesson-drawer.js';
 import { Page, startConsole } from './start-console.js';
-import { createUrlUpdater, openLinkedChallenge } from './state/url-sync.js';
+import { isLabLink } from './state/open-lab.js';
+import { createUrlUpdater, openLinkedChallenge, restoreFromUrl } from './state/url-sync.js';
 
 const { app, lessons } = startConsole({
   readLink: () => location.hash.slice(1),
@@ -15,6 +16,7 @@ const updateUrl = createUrlUpdater(app, lessons);
 openLinkedChallenge(lessons);
 addEventListener('hashchange', () => {
   openLinkedChallenge(lessons);
+  if (!isLabLink(location.hash)) restoreFromUrl(app, location.hash.slice(1));
 });
 render(
   <>

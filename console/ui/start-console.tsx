@@ -19,6 +19,7 @@ import { createTimelineContext } from './components/context.js';
 import { inPixels } from './components/shapes.js';
 import { tabsHeight } from './view-model/timeline-layout.js';
 import { embedder, endedCommand } from './state/embedder.js';
+import { capitalize } from './captions/format.js';
 import { Monitor } from './components/monitor.js';
 
 export interface ConsoleState {
@@ -70,12 +71,15 @@ function CurrentView({ app, lessons }: ConsoleState) {
   );
 }
 
-/** Shows the server's last error message, or a notice that the connection was lost. */
+function describeError({ refusal, hello, isConnected, controls }: AppState): string {
+  if (refusal.value !== undefined) return `Disconnected. ${capitalize(refusal.value)}`;
+  if (hello.value === undefined || isConnected.value) return controls.errorMessage.value;
+  return 'The server does not answer, so the page shows the last known state. If the server was restarted, open the new link that it printed.';
+}
+
+/** Shows the server's last error message, or why the connection was lost. */
 function ErrorBanner({ app }: { readonly app: AppState }) {
-  const isLost = app.hello.value !== undefined && !app.isConnected.value;
-  const text = isLost
-    ? 'Disconnected from the server. The page shows the last known state and will try to reconnect.'
-    : app.controls.errorMessage.value;
+  const text = describeError(app);
   if (text === '') return null;
   return (
     <p id="error-banner" role="alert">
@@ -88,7 +92,8 @@ function ErrorBanner({ app }: { readonly app: AppState }) {
 function KeyFilter({ app }: { readonly app: AppState }) {
   const { pad, rulerY, fontSize, left } = app.layout.value;
   const filter = app.keyFilter.value;
-  if (filter === undefined) return null;
+  // The details of a selection cover the rows.
+  if (filter === undefined || app.selection.value !== undefined) return null;
   const style = inPixels({
     left: pad,
     top: rulerY - 14,
@@ -144,7 +149,6 @@ interface StartOptions {
 export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState {
   const app = new AppState();
   const lessons = new LessonsState();
-  app.isDark.value = matchMedia('(prefers-color-scheme: dark)').matches;
   effect(() => {
     document.documentElement.dataset['theme'] = app.isDark.value ? 'dark' : 'light';
   });
@@ -182,7 +186,7 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
   // The server replays its buffered events on each connection, so the timeline is rebuilt.
   // Reading `showsBackground` subscribes to it, so that a change of that switch reconnects.
   effect(() => {
-    app.showsBackground.valueOf();
+    app.showsBackground.value.valueOf();
     return connectEventSource(app, lessons, readLink);
   });
   return { app, lessons };

@@ -18,13 +18,21 @@ const colors = HighlightStyle.define([
 /** A line is usually invalid while it is being typed, so the check waits for a pause. */
 const checkDelayMs = 500;
 
+interface EditorCallbacks {
+  /** Called for Ctrl+Enter. Tab is not bound, so that it moves the focus. */
+  readonly onApply: () => void;
+  /** Called after an edit, with the mistakes that are then underlined. */
+  readonly onChecked: (mistakes: readonly Problem[]) => void;
+}
+
 export class Editor {
   readonly #view: EditorView;
   readonly #extensions: Extension;
+  readonly #onChecked: EditorCallbacks['onChecked'];
   #checkTimer: number | undefined;
 
-  /** @param onApply Called for Ctrl+Enter. Tab is not bound, so that it moves the focus. */
-  constructor(text: string, onApply: () => void) {
+  constructor(text: string, { onApply, onChecked }: EditorCallbacks) {
+    this.#onChecked = onChecked;
     const apply = (): boolean => {
       onApply();
       return true;
@@ -92,8 +100,9 @@ export class Editor {
   async #check(): Promise<void> {
     const { text } = this;
     const mistakes = await findMistakes(text);
-    if (text === this.text)
-      this.#view.dispatch(setDiagnostics(this.#view.state, this.#toDiagnostics(mistakes)));
+    if (text !== this.text) return;
+    this.#view.dispatch(setDiagnostics(this.#view.state, this.#toDiagnostics(mistakes)));
+    this.#onChecked(mistakes);
   }
 
   #toDiagnostics(problems: readonly Problem[]): Diagnostic[] {

@@ -4,7 +4,7 @@ import type { Challenge } from '../../console/lessons/challenges/challenge.js';
 import { challenges } from '../../console/lessons/challenges/challenges.js';
 import type { Lesson } from '../../console/lessons/lesson.js';
 import { findLinkedLesson, lessons } from '../../console/lessons/lessons.js';
-import type { MemberCount } from '../cluster/protocol.js';
+import { memberCounts, type MemberCount } from '../cluster/protocol.js';
 
 export type Link =
   | { readonly type: 'none' }
@@ -12,6 +12,8 @@ export type Link =
   | { readonly type: 'challenge'; readonly challenge: Challenge }
   | { readonly type: 'manifest'; readonly text: string }
   | { readonly type: 'invalid'; readonly reason: string };
+
+const defaultMemberCount = 3;
 
 /** Chat and mail programs cut longer links. */
 export const maxLinkLength = 64 * 1024;
@@ -32,11 +34,25 @@ export function parseLink(fragment: string): Link {
     : { type: 'lesson', lesson };
 }
 
+/** Returns the size of the cluster that a link names, if any. */
+export function parseMemberCount(fragment: string): MemberCount | undefined {
+  const members = new URLSearchParams(fragment.replace(/^#/, '')).get('members');
+  return memberCounts.find((count) => String(count) === members);
+}
+
 /** Returns the size of the cluster with which the page starts. */
-export function parseMemberCount(fragment: string): MemberCount {
+export function initialMemberCount(fragment: string): MemberCount {
   const link = parseLink(fragment);
-  if (link.type === 'challenge') return link.challenge.members ?? 3;
-  return new URLSearchParams(fragment.replace(/^#/, '')).get('members') === '5' ? 5 : 3;
+  const ofChallenge = link.type === 'challenge' ? link.challenge.members : undefined;
+  return ofChallenge ?? parseMemberCount(fragment) ?? defaultMemberCount;
+}
+
+/** Returns the same link for a cluster of this size. */
+export function withMemberCount(fragment: string, memberCount: MemberCount): string {
+  const query = new URLSearchParams(fragment.replace(/^#/, ''));
+  if (memberCount === defaultMemberCount) query.delete('members');
+  else query.set('members', String(memberCount));
+  return `#${query.toString()}`;
 }
 
 export const challengeFragment = (challenge: Challenge): string =>

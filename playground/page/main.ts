@@ -2,7 +2,7 @@
 // the page loads.
 import { providePackageFiles } from '../../apiserver/paths.js';
 import { ClusterConnection } from './cluster-connection.js';
-import { parseMemberCount } from './link.js';
+import { initialMemberCount } from './link.js';
 
 interface EmbeddedAssets {
   readonly workerScript: string;
@@ -15,7 +15,7 @@ const assets = {
   workerScript: new Blob([embedded.workerScript], { type: 'text/javascript' }),
   packageFiles: new Map(Object.entries(embedded.packageFiles)),
 };
-const cluster = new ClusterConnection(assets, parseMemberCount(location.hash));
+const cluster = new ClusterConnection(assets, initialMemberCount(location.hash));
 // The client in the terminal reads the schemas too.
 providePackageFiles(assets.packageFiles);
 

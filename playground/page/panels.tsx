@@ -81,7 +81,7 @@ function ManifestButtons({ state }: StateProps) {
 }
 
 function Problems({ state }: StateProps) {
-  const problems = state.applyResult.value?.problems ?? [];
+  const problems = state.problems.value;
   return (
     <ul id="problems" aria-label="Problems" aria-live="polite">
       {problems.map(({ severity, line, message }, n) => (

@@ -8,13 +8,20 @@ import { setServerConnection } from '../../console/ui/state/server-connection.js
 import { errorMessage } from '../../runtime/text/error-message.js';
 import type { Assets, MemberCount } from '../cluster/protocol.js';
 import { Shell } from '../shell/shell.js';
-import type { ApplyResult } from '../shell/types.js';
+import type { ApplyResult, Problem } from '../shell/types.js';
 import { ClusterConnection } from './cluster-connection.js';
 import { consoleConnection } from './console-connection.js';
 import { downloadFile } from './download-file.js';
 import { Editor } from './editor.js';
 import { exampleManifest } from './example-manifest.js';
-import { challengeFragment, manifestFragment, maxLinkLength, parseLink } from './link.js';
+import {
+  challengeFragment,
+  manifestFragment,
+  maxLinkLength,
+  parseLink,
+  parseMemberCount,
+  withMemberCount,
+} from './link.js';
 import { Terminals } from './terminals.js';
 
 export type ClusterStatus =
@@ -35,15 +42,21 @@ const suspendDelayMs = 10_000;
 
 export class PlaygroundState {
   readonly console: ConsoleState;
-  readonly editor = new Editor(exampleManifest, () => {
-    if (this.edit.value) this.edit.value.save();
-    else void this.apply();
+  readonly editor = new Editor(exampleManifest, {
+    onApply: () => {
+      if (this.edit.value) this.edit.value.save();
+      else void this.apply();
+    },
+    onChecked: (mistakes) => {
+      if (this.problems.value.length > 0) this.problems.value = mistakes;
+    },
   });
   readonly edit = signal<Edit | undefined>(undefined);
   readonly terminals: Signal<Terminals>;
   readonly status = signal<ClusterStatus>({ type: 'starting' });
   readonly isApplying = signal(false);
-  readonly applyResult = signal<ApplyResult | undefined>(undefined);
+  /** The problems of the last apply. After an edit, the mistakes that remain replace them. */
+  readonly problems = signal<readonly Problem[]>([]);
   /** A message about the last action, such as a copied link. */
   readonly notice = signal('');
   readonly #assets: Assets;
@@ -84,7 +97,7 @@ export class PlaygroundState {
     this.terminals = signal(this.#createTerminals(cluster));
     // The buttons that fail a member are there from the start. A lesson introduces the others.
     lessons.introduced.value = new Set([...lessons.introduced.value, 'fault']);
-    app.isDark.subscribe(() => {
+    computed(() => app.isDark.value).subscribe(() => {
       for (const tab of this.terminals.peek().tabs.peek()) tab.updateTheme();
     });
     effect(() => {
@@ -129,7 +142,13 @@ export class PlaygroundState {
     this.isApplying.value = false;
     this.#showResult(undefined);
     this.console.app.closeSelection();
+    this.#setFragment(withMemberCount(location.hash, memberCount));
     void this.#waitForCluster(cluster);
+  }
+
+  #setFragment(fragment: string): void {
+    history.replaceState(undefined, '', fragment);
+    this.#lastFragment = location.hash;
   }
 
   onFragmentChange(previous: string): void {
@@ -143,6 +162,8 @@ export class PlaygroundState {
     this.#lastFragment = location.hash;
     const link = parseLink(location.hash);
     const { lessons } = this.console;
+    const memberCount = parseMemberCount(location.hash) ?? this.memberCount;
+    if (memberCount !== this.memberCount) this.reset(memberCount);
     if (link.type === 'invalid') this.notice.value = link.reason;
     if (link.type === 'lesson') {
       lessons.select(link.lesson.title);
@@ -162,13 +183,13 @@ export class PlaygroundState {
 
   /** Puts a link to what the left panel shows in the clipboard, and in the address bar too. */
   async copyLink(): Promise<void> {
-    const { subject, fragment } = this.#currentLink();
+    const { subject, fragment: link } = this.#currentLink();
+    const fragment = withMemberCount(link, this.memberCount);
     if (fragment.length > maxLinkLength) {
       this.notice.value = `The manifest is too long for a link, which holds ${maxLinkLength / 1024} KiB.`;
       return;
     }
-    history.replaceState(undefined, '', fragment);
-    this.#lastFragment = location.hash;
+    this.#setFragment(fragment);
     try {
       await navigator.clipboard.writeText(location.href);
       this.notice.value = `Copied a link to ${subject}.`;
@@ -183,8 +204,7 @@ export class PlaygroundState {
     if (isOpen.value && lesson) return { subject: 'this lesson', fragment: lessonFragment(lesson) };
     if (isOpen.value && challenge.value)
       return { subject: 'this challenge', fragment: challengeFragment(challenge.value) };
-    const members = this.memberCount === 3 ? '' : `&members=${this.memberCount}`;
-    return { subject: 'this manifest', fragment: manifestFragment(this.editor.text) + members };
+    return { subject: 'this manifest', fragment: manifestFragment(this.editor.text) };
   }
 
   /** Gives a step's output the whole pane, also if it is typed, unless the step needs both terminals. */
@@ -271,8 +291,8 @@ export class PlaygroundState {
   }
 
   #showResult(result: ApplyResult | undefined): void {
-    this.applyResult.value = result;
-    this.editor.showProblems(result?.problems ?? []);
+    this.problems.value = result?.problems ?? [];
+    this.editor.showProblems(this.problems.value);
   }
 
   async #waitForCluster(cluster: ClusterConnection): Promise<void> {

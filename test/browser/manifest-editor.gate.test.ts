@@ -24,6 +24,16 @@ describeWithBrowser('the manifest editor', (executablePath) => {
     await ui.console.screenshot('playground-rejected');
   });
 
+  it('marks a missing namespace at its line, and lists it only until the next edit', async () => {
+    const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n';
+    await ui.setManifest(`${manifest}  namespace: none\n`);
+    await ui.page.keyboard.press('ControlOrMeta+Enter');
+    const problem = problems().filter({ hasText: 'namespaces "none" not found' });
+    expect(await problem.innerText()).toMatch(/^Line 5/);
+    await ui.setManifest(manifest);
+    await problems().waitFor({ state: 'detached' });
+  });
+
   it('underlines mistakes during typing, until they are corrected', async () => {
     await ui.open();
     const marks = editor().locator('.cm-lintRange-error');

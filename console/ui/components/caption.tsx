@@ -109,12 +109,13 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   // The Raft view needs the height for its messages.
   const headlineSize = layout.headlineSize * (app.selection.value || isRaft ? 0.7 : 1);
   if (app.view.value === 'requests' && !isTimeline && !app.selection.value) return null;
-  // Only the timeline has room for a selection above it. The details of a member or a message are short.
+  // Only a wide timeline without the key browser has room for a selection above it. The details of
+  // a member or a message are short.
   const isOneLine = isRaft && ['member', 'message'].includes(app.selection.value?.type ?? '');
-  const hasSheet =
-    caption.sheet !== undefined || (!isTimeline && !isOneLine && app.selection.value !== undefined);
-  const showsFlow = app.isFlowView.value && !app.selection.value;
   const isKeyBrowserOpen = app.keyFilter.value !== undefined;
+  const hasRoom = isOneLine || (isTimeline && !isKeyBrowserOpen && !isNarrow);
+  const hasSheet = caption.sheet !== undefined || (!hasRoom && app.selection.value !== undefined);
+  const showsFlow = app.isFlowView.value && !app.selection.value;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
   const captionWidth =

@@ -68,7 +68,8 @@ const keyActions = (app: AppState, lessons: LessonsState): Record<string, () => 
   Home: app.goTo.bind(app, -Infinity),
   End: app.goLive,
   f: () => (app.isFlowView.value = !app.isFlowView.value),
-  l: lessons.toggle,
+  // The key never closes the panel, because it is also pressed for a command that misses its terminal.
+  l: () => (lessons.isOpen.value = true),
   '?': app.selector({ type: 'help' }),
   '/': app.openKeyBrowser.bind(app, ''),
   Enter: () => {

@@ -1,14 +1,14 @@
 // The tabs that switch between the views, and the menu of settings.
-import type { Signal } from '@preact/signals';
 import { playbackSpeeds } from '../playback/player.js';
 import { Switch } from '../report/run-table.js';
 import type { AppState } from '../state/app-state.js';
 import { openLab } from '../state/open-lab.js';
+import type { Setting } from '../state/setting.js';
 import { tabsHeight } from '../view-model/timeline-layout.js';
 import { inPixels } from './shapes.js';
 
 export function ViewTabs({ app }: { readonly app: AppState }) {
-  const { pad, scale, minFontSize, isNarrow } = app.layout.value;
+  const { pad, width, scale, minFontSize, isNarrow } = app.layout.value;
   const { members = [], hasRequests = false } = app.hello.value ?? {};
   const tabs = [
     ['timeline', 'Timeline', true],
@@ -22,10 +22,12 @@ export function ViewTabs({ app }: { readonly app: AppState }) {
     <div
       id="tabs"
       role="tablist"
+      class={isNarrow ? 'narrow' : ''}
       style={inPixels({
         left: pad,
+        maxWidth: width - 2 * pad,
         top: (6 - tabsHeight) / scale,
-        fontSize: Math.max(14, minFontSize),
+        fontSize: Math.max(isNarrow ? 13 : 14, minFontSize),
       })}
     >
       {tabs
@@ -47,18 +49,15 @@ export function ViewTabs({ app }: { readonly app: AppState }) {
             {title}
           </button>
         ))}
-      {/* A phone has no space for another tab. The list of lessons opens the lab too. */}
-      {!isNarrow && (
-        <button type="button" role="tab" aria-haspopup="dialog" onClick={() => void openLab(app)}>
-          Raft lab
-        </button>
-      )}
+      <button type="button" role="tab" aria-haspopup="dialog" onClick={() => void openLab(app)}>
+        Raft lab
+      </button>
     </div>
   );
 }
 
 export function SettingsMenu({ app }: { readonly app: AppState }) {
-  const toggle = (label: string, setting: Signal<boolean>) => (
+  const toggle = (label: string, setting: Setting<boolean>) => (
     <Switch label={label} isOn={setting.value} onChange={(isOn) => (setting.value = isOn)} />
   );
   return (

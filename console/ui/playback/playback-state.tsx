@@ -1,14 +1,9 @@
 // The playback position and mode: playing, stepping or live. With `prefers-reduced-motion`,
 // playback jumps to the end of each caption.
 import { signal } from '@preact/signals';
-import {
-  advancePlayback,
-  playbackSpeeds,
-  stepBack,
-  stepForward,
-  type PlaybackSpeed,
-} from './player.js';
+import { advancePlayback, playbackSpeeds, stepBack, stepForward } from './player.js';
 import type { Schedule } from './schedule.js';
+import { Setting } from '../state/setting.js';
 import type { PlaybackData } from '../view-model/frame.js';
 
 export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
@@ -17,7 +12,7 @@ export class PlaybackState {
   readonly playbackTime = signal(0);
   readonly isPlaying = signal(true);
   readonly isLive = signal(true);
-  readonly speed = signal<PlaybackSpeed>(playbackSpeeds[0]);
+  readonly speed = new Setting('speed', playbackSpeeds, playbackSpeeds[0]);
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #exactTime = 0;
   /** The playback time at which a step forward pauses, or Infinity if none is in progress. */

@@ -18,11 +18,14 @@ import type { LessonFocus } from '../../lessons/lesson.js';
 import type { Hello, ListedKeys } from '../../api-types.js';
 import type { SelectedItem } from '../captions/selection.js';
 import { Controls } from './controls.js';
+import { switchSetting } from './setting.js';
 
 /** Caps the time step, so that a tab that was in the background does not jump ahead. */
 const maxFrameSeconds = 0.1;
 /** How often a running timer is redrawn while nothing else moves. */
 const tickMs = 100;
+
+export const views = ['timeline', 'raft', 'controllers', 'requests'] as const;
 
 const isHeartbeat = (event: ConsoleEvent): boolean =>
   event.type === 'message' && event.message.type === 'heartbeat';
@@ -31,6 +34,8 @@ export class AppState {
   scheduler = new PlaybackScheduler(new EventStore());
   readonly hello = signal<Hello | undefined>(undefined);
   readonly isConnected = signal(false);
+  /** Why the server has refused the event stream, after which the browser does not reconnect. */
+  readonly refusal = signal<string | undefined>(undefined);
   readonly controls = new Controls();
   readonly #playback = new PlaybackState();
   readonly playbackTime = this.#playback.playbackTime;
@@ -41,7 +46,7 @@ export class AppState {
   /** True while the request flow view is open, which shows one request from left to right. */
   readonly isFlowView = signal(false);
   /** The view that is shown unless the request flow view is open. */
-  readonly view = signal<'timeline' | 'raft' | 'controllers' | 'requests'>('timeline');
+  readonly view = signal<(typeof views)[number]>('timeline');
   /** The column of the controller view that is under the pointer. */
   readonly pointedAction = signal<number | undefined>(undefined);
   /** The controller view starts at this time, which is the start of the open lesson. */
@@ -49,15 +54,15 @@ export class AppState {
   /** True during a challenge whose answer is which member is cut off. */
   readonly hidesPartitions = signal(false);
   /** Shows Events and Lease renewals. A change takes effect with the next event stream. */
-  readonly showsBackground = signal(false);
+  readonly showsBackground = switchSetting('background');
   /** The Raft view draws one row in place of the messages about background entries. */
-  readonly foldsBackground = signal(true);
+  readonly foldsBackground = switchSetting('fold-background', true);
   #backgroundFilter: BackgroundFilter | undefined;
   readonly keyBrowser = new KeyBrowserState();
   /** The filter of the key browser. It is undefined while the key browser is closed. */
   readonly keyFilter = this.keyBrowser.filter;
-  readonly isProjector = signal(false);
-  readonly isDark = signal(false);
+  readonly isProjector = switchSetting('large-text');
+  readonly isDark = switchSetting('dark', matchMedia('(prefers-color-scheme: dark)').matches);
   /** The subject of the open lesson. */
   readonly focus = signal<LessonFocus | undefined>(undefined);
   /** True in a lesson that comes before those on Raft. */
@@ -174,7 +179,7 @@ export class AppState {
   begin(hello: Hello): void {
     // The sizes of a backup must include its newest Events.
     if (this.hello.value === undefined && hello.opensOn === 'keys')
-      this.showsBackground.value = true;
+      this.showsBackground.byDefault.value = true;
     const hidesBackground = !this.showsBackground.value;
     this.scheduler = new PlaybackScheduler(new EventStore(hidesBackground));
     this.#backgroundFilter = hidesBackground ? new BackgroundFilter() : undefined;
@@ -184,7 +189,7 @@ export class AppState {
     for (const name of hello.members) this.scheduler.eventStore.member(name);
     // Only `frontdesk learn` introduces the controls step by step.
     if (this.hello.value === undefined) {
-      this.controls.showsAll.value = !hello.canKill;
+      this.controls.showsAll.byDefault.value = !hello.canKill;
       if (hello.opensOn === 'keys') this.openKeyBrowser('');
       else if (hello.opensOn === 'requests' && hello.hasRequests) this.view.value = 'requests';
     }

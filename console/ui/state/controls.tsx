@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import type { Breakpoint, ControlCommand } from '../../events.js';
 import { server } from './server-connection.js';
+import { switchSetting } from './setting.js';
 
 export class Controls {
   readonly errorMessage = signal('');
@@ -12,7 +13,7 @@ export class Controls {
 
   /** The kinds of control that a lesson has introduced. */
   readonly introduced = signal<ReadonlySet<string>>(new Set());
-  readonly showsAll = signal(false);
+  readonly showsAll = switchSetting('all-controls');
 
   isVisible(kind: 'hold' | 'fault'): boolean {
     return this.showsAll.value || this.introduced.value.has(kind);

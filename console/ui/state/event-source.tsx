@@ -29,6 +29,7 @@ export function connectEventSource(
     app.begin(hello);
     lessons.begin(hello);
     app.isConnected.value = true;
+    app.refusal.value = undefined;
   });
   source.addEventListener('events', (event: MessageEvent<string>) => {
     const events = JSON.parse(event.data) as ConsoleEvent[];
@@ -49,10 +50,24 @@ export function connectEventSource(
   });
   source.addEventListener('error', () => {
     app.isConnected.value = false;
+    // A browser retries after a network error, but not after an error status.
+    if (source.readyState === EventSource.CLOSED)
+      void readRefusal().then((refusal) => (app.refusal.value = refusal));
   });
   return () => {
     source.close();
   };
+}
+
+/** EventSource does not expose a response, so this repeats its request. */
+async function readRefusal(): Promise<string> {
+  const response = await server.fetch('events').catch(() => undefined);
+  if (response?.headers.get('Content-Type')?.startsWith('application/json') !== true) {
+    await response?.body?.cancel();
+    return 'Reload the page to reconnect.';
+  }
+  // Safe because the server's errors have a message.
+  return ((await response.json()) as { message: string }).message;
 }
 
 async function loadKeys(app: AppState): Promise<ListedKeys | undefined> {

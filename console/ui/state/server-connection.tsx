@@ -2,6 +2,7 @@
 
 /** The part of EventSource that the UI uses. */
 export interface EventFeed {
+  readonly readyState?: number;
   addEventListener(type: string, listener: (event: MessageEvent<string>) => void): void;
   close(): void;
 }

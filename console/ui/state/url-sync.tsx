@@ -1,8 +1,8 @@
-// Keeps the URL fragment in sync with the view: the point in time, the key filter, the selected key,
-// the request flow view and the open challenge.
+// Keeps the URL fragment in sync with the view: the point in time, the tab, the key filter, the
+// selected key or change, and the open challenge.
 import { challenges } from '../../lessons/challenges/challenges.js';
 import type { LessonsState } from './lessons.js';
-import type { AppState } from './app-state.js';
+import { views, type AppState } from './app-state.js';
 import { isLabLink } from './open-lab.js';
 import { buildPermalink, resolvePermalink } from './permalink.js';
 
@@ -14,8 +14,12 @@ function buildFragment(app: AppState, { challenge }: LessonsState): string {
   const query = new URLSearchParams(
     isPlaying.value ? '' : buildPermalink(scheduler.eventStore, frame.value),
   );
+  // Without a view in the link, the server decides on which one the console opens.
+  if (app.view.value !== 'timeline' || app.hello.value?.opensOn !== undefined)
+    query.set('view', app.view.value);
   if (keyFilter.value !== undefined) query.set('open', keyFilter.value);
-  if (selection.value?.type === 'key') query.set('key', selection.value.key);
+  if (selection.value && 'key' in selection.value) query.set('key', selection.value.key);
+  if (selection.value?.type === 'change') query.set('change', String(selection.value.revision));
   if (isFlowView.value && !app.isFlowTemporary) query.set('follow', '1');
   if (challenge.value) query.set('challenge', String(challenges.indexOf(challenge.value) + 1));
   return `#${query.toString()}`;
@@ -30,8 +34,12 @@ export function restoreFromUrl(app: AppState, link: string): void {
   const linked = resolvePermalink(app.scheduler, link);
   if (linked !== undefined) app.goTo(linked);
   const [open, key] = [query.get('open'), query.get('key')];
-  if (open !== null) app.openKeyBrowser(open);
-  if (key !== null) app.select({ type: 'key', key });
+  const view = views.find((it) => it === query.get('view'));
+  if (view !== undefined) app.view.value = view;
+  if (view !== undefined || open !== null) app.openKeyBrowser(open ?? undefined);
+  const revision = Number(query.get('change'));
+  if (key !== null)
+    app.select(revision > 0 ? { type: 'change', key, revision } : { type: 'key', key });
   app.isFlowView.value = query.get('follow') === '1';
 }
 

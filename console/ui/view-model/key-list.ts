@@ -15,22 +15,26 @@ export interface KeyListItem {
 /** Above this many matches, keys are grouped by prefix. */
 const maxUngroupedKeys = 40;
 
-const matchesFilter = (key: string, filter: string): boolean =>
-  filter.endsWith('/') ? shortKey(key).startsWith(filter) : key.includes(filter);
+/** The filter may have the root, as in `/registry/pods/`, or leave it out. */
+const hasPrefix = (key: string, filter: string): boolean =>
+  key.startsWith(filter) || shortKey(key).startsWith(filter);
 
 export function listMatchingKeys(
   eventStore: EventStore,
   revision: number,
   filter: string,
 ): readonly KeyListItem[] {
-  const found: KeyListItem[] = [];
+  const containing: KeyListItem[] = [];
   for (const history of eventStore.keyHistories.keys.values()) {
     const last = history.states.at(-1);
     const state =
       last !== undefined && last.revision <= revision ? last : stateAt(history, revision);
-    if (state?.isDeleted === false && matchesFilter(history.key, filter))
-      found.push({ key: history.key, count: 1, bytes: state.bytes });
+    if (state?.isDeleted === false && history.key.includes(filter))
+      containing.push({ key: history.key, count: 1, bytes: state.bytes });
   }
+  // `pods/` opens that prefix, and leaves out the keys that have the word further on.
+  const below = filter.endsWith('/') ? containing.filter(({ key }) => hasPrefix(key, filter)) : [];
+  const found = below.length > 0 ? below : containing;
   const sortByKey = (list: KeyListItem[]): KeyListItem[] =>
     list.sort(
       (a, b) =>
@@ -38,7 +42,7 @@ export function listMatchingKeys(
     );
   if (found.length <= maxUngroupedKeys) return sortByKey(found);
   // Group by the next path segment below the open prefix, or below the root.
-  const depth = filter.endsWith('/') ? filter.length : 1;
+  const depth = below.length > 0 ? Math.max(1, shortKey(filter).length) : 1;
   const groups = new Map<string, KeyListItem>();
   for (const { key, bytes } of found) {
     const end = key.indexOf('/', key.length - shortKey(key).length + depth);
