@@ -2,7 +2,13 @@
 import { fileURLToPath } from 'node:url';
 import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
-import { escapeInlineCode, linkToPlayground, rewriteLinks, toSitePage } from './markdown.js';
+import {
+  copyOnlyCommands,
+  escapeInlineCode,
+  linkToPlayground,
+  rewriteLinks,
+  toSitePage,
+} from './markdown.js';
 import { searchOptions } from './search.js';
 import { readSidebar } from './sidebar.js';
 
@@ -28,6 +34,7 @@ export default defineConfig({
     // The pages are written for GitHub, which has these anchors, and treats `{ name }` as text.
     anchor: { slugify: slug },
     attrs: { disable: true },
+    codeTransformers: [copyOnlyCommands],
     config(markdown) {
       escapeInlineCode(markdown);
       linkToPlayground(markdown, `${basePath}/`);

@@ -1,6 +1,6 @@
 // Adapts Markdown that is written for GitHub to VitePress.
 import { posix } from 'node:path';
-import type { MarkdownEnv, MarkdownRenderer } from 'vitepress';
+import type { MarkdownEnv, MarkdownOptions, MarkdownRenderer } from 'vitepress';
 
 /** GitHub shows a directory's README.md, where a web server shows its index. */
 export const toSitePage = (path: string): string => path.replace(/\bREADME\.md/, 'index.md');
@@ -12,6 +12,37 @@ export function escapeInlineCode(markdown: MarkdownRenderer): void {
       if (token.type === 'code_inline') token.attrSet('v-pre', '');
   });
 }
+
+type CodeTransformer = NonNullable<MarkdownOptions['codeTransformers']>[number];
+
+const prompt = '$ ';
+
+/** Makes the Copy button of a `console` block copy only the commands, without prompts and output. */
+export const copyOnlyCommands: CodeTransformer = {
+  code(code) {
+    // VitePress passes the language as it is written, and Shiki may resolve it to its own name.
+    if (!['console', 'shellsession'].includes(this.options.lang)) return;
+    const span = (value: string, className: string) => ({
+      type: 'element' as const,
+      tagName: 'span',
+      properties: { class: className },
+      children: [{ type: 'text' as const, value }],
+    });
+    let hasCommand = false;
+    code.children = this.source.split('\n').flatMap((line, n) => {
+      const lineBreak = n === 0 ? '' : '\n';
+      if (!line.startsWith(prompt)) return span(lineBreak + line, 'vp-copy-ignore output');
+      // The copy has a line break only between two commands.
+      const separator = span(lineBreak, hasCommand ? '' : 'vp-copy-ignore');
+      hasCommand = true;
+      return [
+        separator,
+        span(prompt, 'vp-copy-ignore output'),
+        span(line.slice(prompt.length), ''),
+      ];
+    });
+  },
+};
 
 /** Matches inline code such as `#lab=figure-8`, but not a placeholder such as `#challenge=NUMBER`. */
 const playgroundFragment = /^#(?:lesson|challenge|lab)=[a-z\d-]+$/;

@@ -108,9 +108,26 @@ describeWithBrowser('the website', (executablePath) => {
     await ui.page.locator('#lessons h2', { hasText: 'replication and quorum' }).waitFor();
     const manual = ui.page.getByRole('link', { name: 'Manual', exact: true });
     expect(await manual.evaluate(({ href }: HTMLAnchorElement) => href)).toBe(urlOf('').href);
-    await open('guides/use-the-raft-lab.html');
+    await open('guides/use-the-console.html');
     await ui.page.getByRole('link', { name: '#lab=figure-8' }).click();
     await ui.page.locator('#lab').waitFor();
+  });
+
+  it('copies only the commands of a console block', async () => {
+    const page = 'getting-started/apply-inspect-and-watch';
+    const [, block] = /```console\n([^]*?)```/.exec(
+      readFileSync(join(root, `docs/${page}.md`), 'utf8'),
+    );
+    await ui.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await open(`${page}.html`);
+    const shown = ui.page.locator('div.language-console').first();
+    expect(await shown.locator('code').textContent()).toBe(block.trimEnd());
+    await shown.hover();
+    await shown.locator('button.copy').click();
+    await shown.locator('button.copied').waitFor();
+    expect(await ui.page.evaluate('navigator.clipboard.readText()')).toBe(
+      block.match(/(?<=^\$ ).*/gm).join('\n'),
+    );
   });
 
   describe('the search', () => {
@@ -120,6 +137,10 @@ describeWithBrowser('the website', (executablePath) => {
     });
 
     test.each([
+      ['quick start', 'apply-inspect-and-watch.html#apply-inspect-and-watch'],
+      ['backup', 'back-up-and-restore.html#back-up-and-restore'],
+      ['tutorial', 'apply-inspect-and-watch.html#apply-inspect-and-watch'],
+      ['connection refused', 'troubleshoot.html#a-request-fails'],
       ['change port', 'run-a-server.html#change-the-port-or-the-data-directory'],
       ['remote access', 'run-a-server.html#accept-remote-clients'],
       ['start afresh', 'run-a-server.html#start-afresh'],
@@ -136,13 +157,13 @@ describeWithBrowser('the website', (executablePath) => {
 
   describe.each([
     ['a laptop', laptopSize],
-    ['a phone', { width: 390, height: 844 }],
+    ['a phone', { width: 390, height: 664 }],
   ])('on %s', (_, size) => {
     beforeAll(() => ui.page.setViewportSize(size));
 
-    it('shows the command, the picture and the first path without scrolling', async () => {
+    it('shows the command and the first path without scrolling', async () => {
       await open('');
-      for (const selector of ['pre', 'img', 'li strong']) {
+      for (const selector of ['pre', 'li']) {
         const { y, height } = await ui.page.locator(`.vp-doc ${selector}`).first().boundingBox();
         expect(y + height).toBeLessThanOrEqual(size.height);
       }
