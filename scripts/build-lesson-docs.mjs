@@ -39,7 +39,7 @@ function formatLesson(lesson) {
   return [
     `# ${title}`,
     `${minutes} minutes. [How to start](README.md) · [Glossary](glossary.md)`,
-    `In the [playground](../guides/use-the-playground.md): \`${lessonFragment(lesson)}\``,
+    `In the [playground](../guides/use-the-console.md#use-the-playground): \`${lessonFragment(lesson)}\``,
     `**Goal:** ${goal}`,
     introduction,
     '## Steps',
@@ -66,7 +66,7 @@ function formatLesson(lesson) {
     `**In a real cluster:** ${realCluster}`,
     ...(lesson.experiments
       ? [
-          '**Stop time in the [Raft lab](../guides/use-the-raft-lab.md):**',
+          '**Stop time in the [Raft lab](../guides/use-the-console.md#use-the-raft-lab):**',
           lesson.experiments
             .map((name) => `- ${experimentTitles[name]}: \`#lab=${name}\``)
             .join('\n'),
