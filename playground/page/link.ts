@@ -3,7 +3,7 @@
 import type { Challenge } from '../../console/lessons/challenges/challenge.js';
 import { challenges } from '../../console/lessons/challenges/challenges.js';
 import type { Lesson } from '../../console/lessons/lesson.js';
-import { findLinkedLesson, lessons } from '../../console/lessons/lessons.js';
+import { findLinkedLesson, lessonFragment, lessons } from '../../console/lessons/lessons.js';
 import { memberCounts, type MemberCount } from '../cluster/protocol.js';
 
 export type Link =
@@ -53,6 +53,15 @@ export function withMemberCount(fragment: string, memberCount: MemberCount): str
   if (memberCount === defaultMemberCount) query.delete('members');
   else query.set('members', String(memberCount));
   return `#${query.toString()}`;
+}
+
+/** Returns a link to the open lesson or challenge. With neither open, any other link is kept. */
+export function withSubject(fragment: string, lesson?: Lesson, challenge?: Challenge): string {
+  const link = parseLink(fragment);
+  if (lesson)
+    return link.type === 'lesson' && link.lesson === lesson ? fragment : lessonFragment(lesson);
+  if (challenge) return challengeFragment(challenge);
+  return link.type === 'lesson' || link.type === 'challenge' ? '' : fragment;
 }
 
 export const challengeFragment = (challenge: Challenge): string =>

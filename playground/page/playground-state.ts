@@ -21,6 +21,7 @@ import {
   parseLink,
   parseMemberCount,
   withMemberCount,
+  withSubject,
 } from './link.js';
 import { Terminals } from './terminals.js';
 
@@ -106,6 +107,7 @@ export class PlaygroundState {
     this.#arrangeTerminalsForSteps();
     this.#suspendWhileHidden();
     this.#followLink();
+    this.#keepLinkCurrent();
     void this.#waitForCluster(cluster);
   }
 
@@ -149,6 +151,18 @@ export class PlaygroundState {
   #setFragment(fragment: string): void {
     history.replaceState(undefined, '', fragment);
     this.#lastFragment = location.hash;
+  }
+
+  /** Makes the address name the open lesson or challenge, so that a reload returns to it. */
+  #keepLinkCurrent(): void {
+    const { current, challenge } = this.console.lessons;
+    const open = computed(() => current.value?.progress.lesson ?? challenge.value);
+    open.subscribe(() => {
+      const lesson = current.peek()?.progress.lesson;
+      const fragment = withSubject(location.hash, lesson, challenge.peek());
+      if (fragment !== location.hash)
+        this.#setFragment(withMemberCount(fragment, this.memberCount));
+    });
   }
 
   onFragmentChange(previous: string): void {

@@ -5,6 +5,7 @@ import { startCluster, type Cluster } from '../../cluster/index.js';
 import { ApiClient } from '../support/clients/api-client.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { openBackupProcess } from '../support/servers/opened-backup.js';
+import { until } from '../support/until.js';
 import { it, useBrowser } from './console-page.js';
 
 const markup = '<img src=x onerror=alert(1)>';
@@ -129,6 +130,49 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     // Another user's request, such as the Node's heartbeat, splits the group of patches.
     await ui.page.getByLabel('User', { exact: true }).selectOption('widget-operator');
     await rows().getByText('30 x patch Lease').waitFor();
+  });
+
+  it('keeps each setting after a reload', async () => {
+    const toggleAll = () =>
+      ui.inSettings(async () => {
+        for (const label of ['Dark theme', 'Large text', 'Leases and Events'])
+          await ui.page.getByLabel(label, { exact: true }).click();
+      });
+    const readSettings = () =>
+      ui.page
+        .locator('#settings :is(input, select)')
+        .evaluateAll((inputs: HTMLInputElement[]) => inputs.map((it) => it.checked ?? it.value));
+    const before = await readSettings();
+    await toggleAll();
+    const chosen = await readSettings();
+    expect(chosen).not.toEqual(before);
+    await ui.page.reload();
+    await ui.page.getByRole('tab', { name: 'Requests', selected: true }).waitFor();
+    expect(await readSettings()).toEqual(chosen);
+    await toggleAll();
+  });
+
+  it('opens each kind of link, also after a reload', async () => {
+    const key = '/registry/configmaps/default/settings';
+    const { resourceVersion } = (await operator.get(`${configMaps}/settings`)).json.metadata;
+    const tab = (name: string) => ui.page.getByRole('tab', { name, selected: true });
+    const links = {
+      'view=controllers': tab('Controllers'),
+      'view=timeline&follow=1': tab('Request flow'),
+      'view=timeline&open=/registry/configmaps/': ui.row('configmaps/default/last'),
+      [`view=timeline&key=${key}`]: ui.page.getByText(/^Version 2, created/),
+      [`view=timeline&open=&key=${key}&change=${resourceVersion}`]: ui.page.getByText('color: red'),
+    };
+    for (const [link, shown] of Object.entries(links)) {
+      await ui.page.evaluate((fragment) => (location.hash = fragment), link);
+      await shown.first().waitFor();
+      await ui.page.reload();
+      await shown.first().waitFor();
+      const query = () => Object.fromEntries(new URLSearchParams(ui.page.url().split('#')[1]));
+      const expected = Object.fromEntries(new URLSearchParams(link));
+      await until(() => Object.keys(expected).every((name) => name in query()));
+      expect(query()).toMatchObject(expected);
+    }
   });
 
   it('shows earlier writes with their users if the console starts after them', async () => {

@@ -98,4 +98,15 @@ describeWithBrowser('the playground', (executablePath) => {
     const stops = ['Manifest', 'Terminal 1', 'Terminal 2', 'Width of the editor'];
     expect(visited.filter((label) => stops.includes(label))).toEqual(stops);
   });
+
+  it('has the linked size of the cluster and the open lesson after a reload', async () => {
+    await ui.page.goto(`${playgroundUrl}#lesson=10&members=5`);
+    await ui.button('All lessons').click();
+    await ui.page.waitForURL(/#members=5$/);
+    await ui.page.getByRole('button', { name: 'One Pod, one key' }).click();
+    await ui.page.reload();
+    await ui.untilReady();
+    await ui.page.getByRole('heading', { name: 'One Pod, one key' }).waitFor();
+    expect(ui.page.workers()).toHaveLength(6);
+  });
 });
