@@ -240,7 +240,8 @@ are hidden.`,
   member: {
     details:
       "It needs an administrator's kubeconfig. `member remove NAME` refuses to end the quorum.\n" +
-      'To add or replace a member, start it with `frontdesk serve --join`.',
+      '`member token` prints a token with which `frontdesk serve --join` adds or replaces members for\n' +
+      "24 hours. It obtains the CA's key, so keep it as secret as the administrator's kubeconfig.",
     examples: [['Show each member, and how many more may fail.', 'frontdesk member list']],
   },
   recover: {

@@ -91,8 +91,8 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   member: {
     group: 'Run a server',
-    usage: 'list | remove NAME [FLAGS]',
-    summary: "List the members of a cluster's store, or remove one.",
+    usage: 'list | token | remove NAME [FLAGS]',
+    summary: "List a cluster's members, remove one, or create a token to join.",
     help: helpOf('member'),
     load: async () => (await import('./commands/member.js')).member,
     flags: async () => (await import('./commands/member.js')).flagsBySubcommand.list,

@@ -21,6 +21,8 @@ export interface MemberStatus extends Partial<MemberReport> {
   readonly role: 'leader' | 'follower' | 'learner';
   /** Empty if the member listens for no peers. */
   readonly peerUrls: readonly string[];
+  /** Absent if the member has not published it. */
+  readonly dataDir?: string;
   readonly state: 'healthy' | 'unhealthy' | 'repairing' | 'unreachable';
   readonly alarms: readonly string[];
   /** How its settings differ from the responding member's. Absent if they were not compared. */
@@ -73,7 +75,7 @@ export interface ClusterOperations {
   remove(nameOrId: string): Promise<ChangeOutcome>;
 }
 
-/** Each `reason` starts with the name of the kubeconfig. */
+/** Each `reason` starts with the name of the kubeconfig or token. */
 export type TargetAnswer =
   | { readonly type: 'status'; readonly status: ClusterStatus }
   /** No server has responded, or only a load balancer that has none. */
@@ -87,6 +89,11 @@ export type TargetAnswer =
 export interface JoinTarget extends Pick<ClusterOperations, 'join'> {
   /** Asks for the status of its cluster. It never rejects. */
   ask(timeoutMs: number): Promise<TargetAnswer>;
+  /**
+   * Called before a member without data opens its peer port to join.
+   * @throws BootstrapError to refuse the join.
+   */
+  prepare?(status: ClusterStatus): Promise<void>;
 }
 
 /** Settings by name. They can hold fingerprints of keys, so they are sent only to peers. */

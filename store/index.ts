@@ -42,7 +42,7 @@ export type { MemberOptions } from './member/options.js';
 export type { MemberStorage } from './member/member-storage.js';
 export { isPeerUrl } from './member/peer-urls.js';
 export * from './lazy-imports.js';
-export type { PeerTls } from './consensus/peers/peers.js';
+export type { PeersTls, PeerTls } from './consensus/peers/peers.js';
 export type { Transport } from './consensus/transport.js';
 export { WalCorruptionError } from './consensus/wal/frame.js';
 export {

@@ -97,6 +97,8 @@ export interface MemberInfo {
   readonly isStarted?: true;
   /** A random ID that the member published when it first started. See state/history-id.ts. */
   readonly firstStartId?: string;
+  /** The absolute path of its data, by which a start in the wrong directory is told from a lost disk. */
+  readonly dataDir?: string;
 }
 
 /**

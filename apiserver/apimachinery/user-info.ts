@@ -18,6 +18,8 @@ export interface Impersonation {
 }
 
 export const mastersGroup = 'system:masters';
+/** The role of a cluster's members. See pki/member-certificate.ts. */
+export const membersGroup = 'frontdesk:members';
 
 /**
  * Returns true if the user is in `system:masters`. Under constrained impersonation, the

@@ -7,7 +7,7 @@ import type { RequestContext, Handler, Reply, Filter } from './request-context.j
 import type { AuditLog } from './audit/audit-log.js';
 import type { FlowController } from './flow-control/controller.js';
 import { audit, withFailedAuthenticationAudit } from './filters/audit.js';
-import { authenticate, type AnonymousMode } from './filters/authenticate.js';
+import { authenticate, type AnonymousMode, type IdentifyJoiner } from './filters/authenticate.js';
 import { authorize } from './filters/authorize.js';
 import { setDeadline } from './filters/deadline.js';
 import { priorityAndFairness } from './filters/priority-and-fairness.js';
@@ -34,6 +34,7 @@ export interface TestHooks {
 export interface FilterChainDeps {
   readonly testHooks?: TestHooks | undefined;
   readonly authenticator: Authenticator;
+  readonly identifyJoiner?: IdentifyJoiner;
   readonly anonymous: AnonymousMode;
   readonly authorizer: Authorizer;
   readonly constrainedImpersonation: boolean;
@@ -58,7 +59,7 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
     ),
     authentication: withFailedAuthenticationAudit(
       deps.auditLog,
-      authenticate(deps.authenticator, deps.anonymous),
+      authenticate(deps.authenticator, deps.anonymous, deps.identifyJoiner),
     ),
     audit: audit(deps.auditLog),
     impersonation: impersonate(deps.authorizer, deps.constrainedImpersonation),

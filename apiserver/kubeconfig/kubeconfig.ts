@@ -1,4 +1,5 @@
 // Loads kubeconfig files, for the CLI and for the server's webhooks.
+import type { X509Certificate } from 'node:crypto';
 import { basename, dirname, resolve } from 'node:path';
 import { readSettingsFile } from '../../runtime/files/read-input.js';
 import { setKey } from '../apimachinery/json/json.js';
@@ -59,6 +60,11 @@ export interface Kubeconfig {
 
 /** The current context, with its references resolved. */
 export interface ClientConfig {
+  /**
+   * Set only by a member of a cluster that calls another, which it does without a proxy. It returns
+   * the reason to reject a server certificate that is otherwise valid.
+   */
+  readonly checkMember?: (certificate: X509Certificate) => string | undefined;
   readonly cluster: Cluster & { readonly server: string };
   readonly user: User;
   readonly namespace: string;

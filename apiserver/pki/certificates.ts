@@ -125,6 +125,20 @@ export function createClientCertificate(
   ]);
 }
 
+/** Creates a certificate with a new key that is valid for both a server and a client. */
+export function createPeerCertificate(
+  ca: KeyPair,
+  caName: string,
+  subject: Subject,
+  host: string,
+  validity: Validity,
+): KeyPair {
+  return createLeaf(ca, caName, { subject, validity, key: undefined }, [
+    extension(oids.extendedUsage, sequence(oid(oids.serverAuth), oid(oids.clientAuth))),
+    extension(oids.subjectAltName, sequence(generalName(host))),
+  ]);
+}
+
 function loadOrGenerateKeys(key: string | undefined): GeneratedKeys {
   if (key === undefined) return generateKeys();
   return { pem: key, publicKey: createPublicKey(key).export({ type: 'spki', format: 'der' }) };

@@ -1,6 +1,6 @@
 // Manages the server's CA, serving certificate and admin certificate. They are generated on first
 // start and stored in <data-dir>/pki with mode 0600. A certificate is reissued when it nears expiry
-// or lacks a required SAN. It keeps its key, because the clock that calls for the renewal may be wrong.
+// or its SANs change. It keeps its key, because the clock that calls for the renewal may be wrong.
 import {
   createHash,
   createPrivateKey,
@@ -73,7 +73,9 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
     const stored = inUse ?? (await readNamedPair(directory, fileName));
     // An operator replaces the CA after a compromise, so the keys that it certified are not kept.
     const old = stored && isIssuedBy(stored, ca) ? stored : undefined;
-    if (old && isUsable(old, requiredHosts, nowMs)) return old;
+    const hasOutdatedNames =
+      old && countHosts(old) > requiredHosts.length && isGeneratedCa(ca, caCommonName);
+    if (old && isUsable(old, requiredHosts, nowMs) && !hasOutdatedNames) return old;
     const issued = await issue(old?.key);
     await saveNamedPair(options, fileName, issued);
     return issued;
@@ -211,6 +213,9 @@ function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
       : certificate.checkHost(host) !== undefined,
   );
 }
+
+const countHosts = ({ certificate }: KeyPair): number =>
+  new X509Certificate(certificate).subjectAltName?.split(', ').length ?? 0;
 
 const readNamedPair = async (
   directory: string | undefined,

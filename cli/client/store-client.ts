@@ -14,13 +14,16 @@ const membersPath = '/store/v1/members';
 const defaultTimeoutMs = 30_000;
 const noTimeout = 0;
 
+/** The path of a kubeconfig, or a function that returns its settings. */
+type ConfigSource = string | (() => Promise<ClientConfig>) | undefined;
+
 /** Each call reads the kubeconfig and connects, so an unused client needs neither. */
 export class StoreClient implements ClusterOperations {
-  readonly #kubeconfig: string | undefined;
+  readonly #kubeconfig: ConfigSource;
   readonly #signal: AbortSignal | undefined;
 
   /** Without a `kubeconfig`, it uses the same one as the other client commands. */
-  constructor(kubeconfig: string | undefined, signal?: AbortSignal) {
+  constructor(kubeconfig: ConfigSource, signal?: AbortSignal) {
     this.#kubeconfig = kubeconfig;
     this.#signal = signal;
   }
@@ -61,6 +64,13 @@ export class StoreClient implements ClusterOperations {
     });
   }
 
+  async createJoinToken(): Promise<string> {
+    const request = { method: 'POST', path: '/store/v1/tokens' };
+    // Safe because only frontdesk serves this path.
+    const { token } = (await this.#call((client) => client.json(request))) as { token: string };
+    return token;
+  }
+
   /** Passes the database and its digest to `save` as they arrive. */
   snapshot<T>(
     save: (chunks: AsyncIterable<Uint8Array>) => Promise<T>,
@@ -87,7 +97,8 @@ export class StoreClient implements ClusterOperations {
     send: (client: ApiClient, config: ClientConfig) => Promise<T>,
     requestTimeoutMs = defaultTimeoutMs,
   ): Promise<T> {
-    const config = await readClientConfig(this.#kubeconfig);
+    const source = this.#kubeconfig;
+    const config = await (typeof source === 'function' ? source() : readClientConfig(source));
     const transport = await HttpTransport.open(config);
     const client = new ApiClient(transport, {
       namespace: config.namespace,

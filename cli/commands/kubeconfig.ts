@@ -1,7 +1,9 @@
 // `frontdesk kubeconfig` prints the administrator's kubeconfig, or builds one for another user from
 // a token or certificate. The latter never contains the administrator's credentials.
+import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
+import { caCommonName } from '../../apiserver/pki/pki.js';
 import { UsageError } from '../../cluster/flags/config.js';
 import { parseArguments, type FlagValues } from '../../runtime/options/flag-parser.js';
 import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
@@ -9,6 +11,7 @@ import {
   checkLocalKubeconfig,
   localKubeconfig,
   readClientConfig,
+  type ClientConfig,
   type Cluster,
   type User,
 } from '../../client/transport/kubeconfig-loader.js';
@@ -81,8 +84,19 @@ const certificatePattern = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE
 async function buildUserKubeconfig(user: User, flags: Values): Promise<string> {
   const { cluster } = await readClientConfig(namedKubeconfig(flags));
   const { server = cluster.server, namespace = 'default' } = flags;
-  const config = { cluster: { ...(await embedCa(cluster)), server }, user, namespace };
+  const config = { cluster: withServer(await embedCa(cluster), server), user, namespace };
   return formatKubeconfig(config, 'frontdesk');
+}
+
+/** A generated certificate may lack the host of a load balancer, but always names `kubernetes`. */
+function withServer(cluster: Cluster, server: string): ClientConfig['cluster'] {
+  const bundle = Buffer.from(cluster['certificate-authority-data'] ?? '', 'base64').toString();
+  const [first] = bundle.match(certificatePattern) ?? [];
+  const needsName =
+    server !== cluster.server &&
+    first !== undefined &&
+    new X509Certificate(first).subject === `CN=${caCommonName}`;
+  return { ...(needsName && { 'tls-server-name': 'kubernetes' }), ...cluster, server };
 }
 
 /** Embeds the CA file, which does not exist on the other user's machine. */

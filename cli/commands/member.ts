@@ -1,4 +1,4 @@
-// `frontdesk member list|remove` shows and changes the members of the embedded store's cluster.
+// `frontdesk member list|token|remove` shows and changes the members of the embedded store's cluster.
 import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
@@ -17,12 +17,19 @@ const output = {
   parse: oneOf('table', 'json'),
 };
 
-export const flagsBySubcommand = { list: { kubeconfig, output }, remove: { kubeconfig } };
+export const flagsBySubcommand = {
+  list: { kubeconfig, output },
+  token: { kubeconfig },
+  remove: { kubeconfig },
+};
 
 export async function member(argv: readonly string[]): Promise<number> {
-  if (argv[0] === 'add') throw new UsageError('start the new member with frontdesk serve --join');
+  if (argv[0] === 'add')
+    throw new UsageError(
+      'start the new member with frontdesk serve --join, and a token from frontdesk member token',
+    );
   const [subcommand, args] = chooseSubcommand('member', flagsBySubcommand, argv);
-  await (subcommand === 'list' ? list(args) : remove(args));
+  await { list, token, remove }[subcommand](args);
   return 0;
 }
 
@@ -33,6 +40,12 @@ async function list(argv: readonly string[]): Promise<void> {
   const text =
     flags.output === 'json' ? JSON.stringify(status, undefined, 2) : formatStatus(status);
   process.stdout.write(`${text}\n`);
+}
+
+async function token(argv: readonly string[]): Promise<void> {
+  const { flags, positionals } = parseArguments(flagsBySubcommand.token, argv);
+  if (positionals.length > 0) throw new UsageError('member token takes no arguments');
+  process.stdout.write(`${printable(await new StoreClient(flags.kubeconfig).createJoinToken())}\n`);
 }
 
 async function remove(argv: readonly string[]): Promise<void> {

@@ -1,52 +1,160 @@
 // The parts of `serve --join` that concern the API server. store/member/join.ts has the join itself.
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { KeyPair } from '../../apiserver/pki/certificates.js';
 import { RequestTimeoutError, ServerError } from '../../client/api-client.js';
 import { ConnectionLostError } from '../../client/transport/transport.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import type { Config } from '../../cluster/flags/config.js';
-import { createExpiryCheck, receiveCa } from '../../cluster/server/certs/join-credentials.js';
+import {
+  createExpiryCheck,
+  receiveCa,
+  type CaAnswer,
+  type ServerJoinTarget,
+} from '../../cluster/server/certs/join-credentials.js';
+import { peersUseClusterCa } from '../../cluster/server/certs/member-tls.js';
+import { shellQuote } from '../../runtime/shell/shell-quote.js';
 import { systemClock } from '../../runtime/time/clock.js';
-import { olderReleaseAdvice, type JoinTarget, type TargetAnswer } from '../../store/index.js';
+import {
+  BootstrapError,
+  isSameDirectory,
+  olderReleaseAdvice,
+  type ChangeOutcome,
+  type ClusterStatus,
+  type JoinRequest,
+  type TargetAnswer,
+} from '../../store/index.js';
 import { StoreClient } from '../client/store-client.js';
+import {
+  readJoinToken,
+  TokenCredentials,
+  TokenRejectedError,
+} from '../client/token-credentials.js';
 import { logLine } from '../output/stderr-log.js';
 
-export function createJoinTarget(
+/** What differs between a token and a kubeconfig. */
+interface JoinSource {
+  /** It starts each message, and so never includes a secret. */
+  readonly name: string;
+  readonly kubeconfig?: string;
+  readonly client: StoreClient;
+  readonly requestCa: () => Promise<CaAnswer>;
+  readonly checkExpiry?: () => Promise<string | undefined>;
+  readonly explainRejection?: () => Promise<string | undefined>;
+}
+
+/** @param value The value of --join. */
+export async function createJoinTarget(
   config: Config,
-  kubeconfig: string,
+  value: string,
   signal: AbortSignal,
-): JoinTarget {
-  const client = new StoreClient(kubeconfig, signal);
-  const describe = (error: unknown): string => `${kubeconfig}: ${describeFailure(error).line}`;
-  const checkExpiry = createExpiryCheck(kubeconfig, systemClock, logLine);
+): Promise<ServerJoinTarget> {
+  return new Target(config, await openSource(config, value, signal), signal);
+}
+
+async function openSource(
+  { dataDir = '' }: Config,
+  value: string,
+  signal: AbortSignal,
+): Promise<JoinSource> {
+  const token = await readJoinToken(value);
+  if (token === undefined) {
+    const client = new StoreClient(value, signal);
+    const checkExpiry = createExpiryCheck(value, systemClock, logLine);
+    return { name: value, kubeconfig: value, client, requestCa: () => client.ca(), checkExpiry };
+  }
+  const credentials = new TokenCredentials(token, dataDir, signal);
   return {
-    // A running member asks at least once an hour.
-    async ask(timeoutMs) {
-      await checkExpiry();
-      return client.status(timeoutMs).then(
-        // Without `server`, the status cannot show that this member is in the target's cluster.
-        (status) =>
-          Object.hasOwn(status, 'server')
-            ? { type: 'status', status }
-            : { type: 'rejected', reason: `${kubeconfig}: its server ${olderReleaseAdvice}` },
-        (error: unknown) => ({
-          type: signal.aborted ? 'silent' : classifyFailure(error),
-          reason: describe(error),
-        }),
-      );
-    },
-    async join(request) {
-      try {
-        const outcome = await client.join(request);
-        // A refused join must leave no key. The WAL is created only after this, so a member that is
-        // interrupted before it has the CA joins from the beginning, and asks again.
-        if (outcome.result === 'done')
-          await receiveCa(config, kubeconfig, () => client.ca(), logLine);
-        return outcome;
-      } catch (error) {
-        if (classifyFailure(error) !== 'silent') throw error;
-        return { result: 'postponed', reason: describe(error) };
-      }
-    },
+    name: `the token for ${token.address}`,
+    client: new StoreClient(() => credentials.loadConfig(), signal),
+    requestCa: async () => ({ type: 'ca', ca: await credentials.requestCa() }),
+    explainRejection: () => credentials.describeOtherCa(),
   };
+}
+
+class Target implements ServerJoinTarget {
+  readonly #config: Config;
+  readonly #source: JoinSource;
+  readonly #signal: AbortSignal;
+  #heldCa: KeyPair | undefined;
+  #clientCertificate: string | undefined;
+
+  constructor(config: Config, source: JoinSource, signal: AbortSignal) {
+    this.#config = config;
+    this.#source = source;
+    this.#signal = signal;
+  }
+
+  heldCa(): KeyPair | undefined {
+    return this.#heldCa;
+  }
+
+  clientCertificate(): string | undefined {
+    return this.#clientCertificate;
+  }
+
+  /** A running member asks at least once an hour. */
+  async ask(timeoutMs: number): Promise<TargetAnswer> {
+    const { name, client, checkExpiry, explainRejection } = this.#source;
+    this.#clientCertificate = await checkExpiry?.();
+    try {
+      const status = await client.status(timeoutMs);
+      // Without `server`, the status cannot show that this member is in the target's cluster.
+      return Object.hasOwn(status, 'server')
+        ? { type: 'status', status }
+        : { type: 'rejected', reason: `${name}: its server ${olderReleaseAdvice}` };
+    } catch (error) {
+      const type = this.#signal.aborted ? 'silent' : classifyFailure(error);
+      const explanation = type === 'rejected' ? await explainRejection?.() : undefined;
+      return { type, reason: `${name}: ${explanation ?? describeFailure(error).line}` };
+    }
+  }
+
+  /** The leader dials a new member before it accepts it, so the member needs its certificate first. */
+  async prepare(status: ClusterStatus): Promise<void> {
+    const { dataDir = '' } = this.#config;
+    refuseIfDataIsElsewhere(this.#config, status);
+    if (!peersUseClusterCa(this.#config) || existsSync(join(dataDir, 'pki', 'ca.key'))) return;
+    const answer = await this.#source.requestCa();
+    if (answer.type === 'none')
+      throw new BootstrapError(
+        `cannot join: TLS between members needs the cluster's CA, but ${answer.reason}. ` +
+          'Join with a token from "frontdesk member token", or set --peer-cert-file as on the other members',
+      );
+    this.#heldCa = answer.ca;
+  }
+
+  async join(request: JoinRequest): Promise<ChangeOutcome> {
+    const { name, kubeconfig, client, requestCa } = this.#source;
+    const ca = this.#heldCa;
+    const getCa = async (): Promise<CaAnswer> => (ca ? { type: 'ca', ca } : await requestCa());
+    try {
+      const outcome = await client.join(request);
+      // A refused join must leave no key. The WAL is created only after this, so a member that is
+      // interrupted before it has the CA joins from the beginning, and asks again.
+      if (outcome.result === 'done') await receiveCa(this.#config, kubeconfig, getCa, logLine);
+      return outcome;
+    } catch (error) {
+      if (classifyFailure(error) !== 'silent') throw error;
+      return { result: 'postponed', reason: `${name}: ${describeFailure(error).line}` };
+    }
+  }
+}
+
+/** A start with the wrong data directory looks like a lost disk, and would replace the member. */
+function refuseIfDataIsElsewhere(
+  { dataDir = '', store }: Config,
+  { members }: ClusterStatus,
+): void {
+  const stopped = members.find(({ name, state }) => name === store.name && state === 'unreachable');
+  const former = stopped?.dataDir;
+  if (former === undefined || isSameDirectory(former, dataDir)) return;
+  if (!existsSync(join(former, 'member', 'wal'))) return;
+  throw new BootstrapError(
+    `cannot join: the data of member ${store.name} is in ${former}, not in ${resolve(dataDir)}. ` +
+      `To replace that member without its data, first run "frontdesk member remove ${shellQuote(store.name)}". ` +
+      `Otherwise, start it with --data-dir=${shellQuote(former)}`,
+  );
 }
 
 /** The errors of a server that is down, or of a network or a resolver that is still starting. */
@@ -70,6 +178,7 @@ const certificateErrorPattern = /CERT|^UNABLE_TO_/;
 
 function classifyFailure(error: unknown): Exclude<TargetAnswer['type'], 'status'> {
   if (error instanceof RequestTimeoutError || error instanceof ConnectionLostError) return 'silent';
+  if (error instanceof TokenRejectedError) return 'rejected';
   if (error instanceof ServerError) {
     if (error.code >= 500 || error.code === 429) return 'silent';
     // A response without a Status may come from a proxy, and so does not show that a server runs.

@@ -17,12 +17,7 @@ import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import type { SpanExport } from '../../cluster/tracing/exporter.js';
 import { readTracingConfig, type TracingConfig } from '../../cluster/tracing/tracing-config.js';
-import {
-  BootstrapError,
-  FaultInjector,
-  resolveQuotaBytes,
-  type JoinTarget,
-} from '../../store/index.js';
+import { BootstrapError, FaultInjector, resolveQuotaBytes } from '../../store/index.js';
 import { sleep, systemClock } from '../../runtime/time/clock.js';
 import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor.js';
 import { connectToParent } from '../process/ipc.js';
@@ -117,10 +112,10 @@ const loadTracingConfig = async ({
 async function loadJoinTarget(
   config: Config & ProcessConfig,
   signal: AbortSignal,
-): Promise<JoinTarget | undefined> {
-  if (config.joinKubeconfig === undefined) return undefined;
+): Promise<ServerDeps['join']> {
+  if (config.join === undefined) return undefined;
   const { createJoinTarget } = await import('./serve-join.js');
-  return createJoinTarget(config, config.joinKubeconfig, signal);
+  return createJoinTarget(config, config.join, signal);
 }
 
 function abortOnShutdownSignal({ exitWith }: Config & ProcessConfig): AbortController {

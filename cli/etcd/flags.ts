@@ -77,6 +77,10 @@ export const supportedFlags = {
     help: 'URLs to listen on for HTTP client traffic. If set, --listen-client-urls serves only gRPC.',
     parse: bindUrls,
   },
+  'peer-auto-tls': {
+    ...clusterFlags['peer-auto-tls'],
+    help: 'Generate a self-signed certificate for https peer URLs. Traffic is encrypted, but peers are not authenticated.',
+  },
   'auto-tls': {
     ...etcdApiFlags['auto-tls'],
     help: 'Generate a certificate for https client URLs, stored in fixtures/client under --data-dir.',

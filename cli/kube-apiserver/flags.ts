@@ -27,6 +27,7 @@ const frontdeskOnlyFlags = new Set([
   ...Object.keys({ ...storeFlags, ...clusterFlags, ...etcdApiFlags, ...processFlags }),
   ...['data-dir', 'in-memory', 'kubeconfig', 'storage-layout', 'max-connections'],
   'webhook-service-url',
+  'tls-san',
 ]);
 
 /** As in kube-apiserver, a bare boolean flag means true and does not consume the next argument. */

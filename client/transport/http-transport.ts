@@ -153,7 +153,11 @@ export class HttpTransport implements ClientTransport {
   }
 }
 
-function findProxy({ cluster }: ClientConfig, { url }: ServerEndpoint): URL | undefined {
+function findProxy(
+  { cluster, checkMember }: ClientConfig,
+  { url }: ServerEndpoint,
+): URL | undefined {
+  if (checkMember) return undefined;
   const named = cluster['proxy-url'];
   return named === undefined ? chooseProxy(url) : parseProxyUrl(named, 'proxy-url');
 }
@@ -224,7 +228,12 @@ async function openSession(
   const pool =
     previous !== undefined && previous.certificate === certificate
       ? previous.pool
-      : new ConnectionPool({ server, tls: tlsOptionsFor(server, credentials), proxy, timer });
+      : new ConnectionPool({
+          server,
+          tls: tlsOptionsFor(server, credentials, config),
+          proxy,
+          timer,
+        });
   const headers = { ...(authorization && { Authorization: authorization }), ...impersonation };
   return { certificate, pool, headers, expiresAtMs, isRejected: false };
 }
@@ -233,6 +242,7 @@ async function openSession(
 function tlsOptionsFor(
   { url, serverName, ca, skipsVerification }: ServerEndpoint,
   { keyPair }: Credentials,
+  { checkMember }: ClientConfig,
 ): ConnectionOptions | undefined {
   if (url.protocol !== 'https:') return undefined;
   const trusted = skipsVerification ? [] : ca;
@@ -243,6 +253,10 @@ function tlsOptionsFor(
     ALPNProtocols: ['h2', 'http/1.1'],
     rejectUnauthorized: !skipsVerification,
     servername: serverNameOf(serverName),
-    checkServerIdentity: (_host, certificate) => checkServerIdentity(serverName, certificate),
+    checkServerIdentity: (_host, certificate) => {
+      const reason = checkMember?.(new X509Certificate(certificate.raw));
+      if (reason === undefined) return checkServerIdentity(serverName, certificate);
+      return Object.assign(new Error(reason), { code: 'CERT_REJECTED' });
+    },
   };
 }

@@ -25,6 +25,9 @@ import {
 import { frontProxyConfig, type FrontProxyConfig } from './request-header-flags.js';
 import { flags } from './server-flags.js';
 import { describeSharedFlags } from './flag-classes.js';
+import { flagsForClusterAddress } from './cluster-address.js';
+import { isSecure } from './parser/url-parsers.js';
+import { checkStorePorts } from './store-ports.js';
 import { memberConfig, type MemberConfig } from './member-config.js';
 import { authenticationConfig, type AuthenticationConfig } from './authentication-config.js';
 import type { Release } from '../../apiserver/releases/release.js';
@@ -37,6 +40,7 @@ export interface Config {
   readonly bindAddress: string;
   /** If undefined, the bind address is advertised. */
   readonly advertiseAddress: string | undefined;
+  readonly clusterAddress: string | undefined;
   readonly port: number;
   /** How long the server keeps serving, while it is not ready, before it stops. */
   readonly shutdownDelayMs: number;
@@ -51,6 +55,8 @@ export interface Config {
   readonly serviceIpRanges: readonly string[];
   readonly nodePortRange: readonly [number, number];
   readonly clientCaFile: string | undefined;
+  /** Further names and addresses for the generated serving certificate. */
+  readonly tlsSans: readonly string[];
   readonly servingFiles: { readonly certificate: string; readonly key: string } | undefined;
   /** The files in --cert-dir. They are used if both exist. */
   readonly certDirFiles: { readonly certificate: string; readonly key: string } | undefined;
@@ -141,7 +147,7 @@ export interface ProcessConfig {
   readonly console: { readonly mayControl: boolean; readonly port: number } | undefined;
   readonly tracingConfigFile: string | undefined;
   /** The value of --join. */
-  readonly joinKubeconfig: string | undefined;
+  readonly join: string | undefined;
 }
 
 /** Whether the server stops when its parent process exits or its stdin closes. */
@@ -176,7 +182,11 @@ export function parseFlags(argv: readonly string[], env: Environment = {}): Conf
   for (const name of ['watch-lag', 'test-rules-file'] as const)
     if (values[name] && values['enable-test-controls'] !== true)
       throw new UsageError(`--${name} (${envVariableName(name)}) requires --enable-test-controls`);
-  return buildProcessConfig(values);
+  const address = values['cluster-address'];
+  if (address === undefined) return buildProcessConfig(values);
+  return buildProcessConfig(
+    parseArguments(flagsForClusterAddress(address, values), argv, env).flags,
+  );
 }
 
 /** @throws UsageError if the flags conflict. */
@@ -191,7 +201,7 @@ export function buildProcessConfig(values: FlagValues<typeof flags>): Config & P
       port: requireFlag(values, 'console-port'),
     },
     tracingConfigFile: values['tracing-config-file'],
-    joinKubeconfig: joinKubeconfig(values),
+    join: joinValue(values),
     exitWith: {
       parent: requireFlag(values, 'exit-with-parent'),
       stdin: requireFlag(values, 'exit-with-stdin'),
@@ -205,7 +215,10 @@ export function buildProcessConfig(values: FlagValues<typeof flags>): Config & P
  */
 export function buildConfig(values: FlagValues<typeof flags>): Config {
   const dataDir = values['data-dir'];
-  const store = memberConfig(values);
+  checkStorePorts(values);
+  // Without certificate files, https peer URLs use the cluster's CA.
+  const hasPeerTls = values['listen-peer-urls']?.some(isSecure) === true;
+  const store = memberConfig({ ...values, 'peer-auto-tls': hasPeerTls });
   if (requireFlag(values, 'in-memory') && store.peers.listenUrls.length > 0) {
     // After a restart, the member would have lost its Raft votes.
     throw new UsageError(
@@ -215,6 +228,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
   return {
     bindAddress: requireFlag(values, 'bind-address'),
     advertiseAddress: advertiseAddress(values),
+    clusterAddress: values['cluster-address'],
     port: requireFlag(values, 'secure-port'),
     shutdownDelayMs: requireFlag(values, 'shutdown-delay-duration'),
     dataDir,
@@ -225,6 +239,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     serviceIpRanges: requireFlag(values, 'service-cluster-ip-range'),
     nodePortRange: requireFlag(values, 'service-node-port-range'),
     clientCaFile: values['client-ca-file'],
+    tlsSans: tlsSans(values),
     servingFiles: servingFiles(values),
     certDirFiles: certDirFiles(values['cert-dir']),
     tokenFile: values['token-auth-file'],
@@ -294,13 +309,14 @@ function releaseConfig(
 
 type Values = FlagValues<typeof flags>;
 
-function joinKubeconfig(values: Values): string | undefined {
+function joinValue(values: Values): string | undefined {
   if (values.join === undefined) return undefined;
   if (values['etcd-servers'])
     throw new UsageError(
       "--join cannot be used with --etcd-servers: use etcdctl for etcd's members",
     );
-  if (!values['listen-peer-urls']?.length) throw new UsageError('--join needs --listen-peer-urls');
+  if (!values['listen-peer-urls']?.length)
+    throw new UsageError('--join needs --listen-peer-urls or --cluster-address');
   return values.join;
 }
 
@@ -343,6 +359,16 @@ const accountTokenConfig = (values: Values): ServiceAccountTokenConfig => ({
   extendsExpiration: requireFlag(values, 'service-account-extend-token-expiration'),
   jwksUrl: values['service-account-jwks-uri'],
 });
+
+function tlsSans(values: Values): Config['tlsSans'] {
+  const hosts = values['tls-san'] ?? [];
+  for (const name of ['tls-cert-file', 'cert-dir'] as const)
+    if (hosts.length > 0 && values[name] !== undefined)
+      throw new UsageError(
+        `--tls-san cannot be used with --${name}: add the names to that certificate`,
+      );
+  return hosts;
+}
 
 function servingFiles(values: Values): Config['servingFiles'] {
   const certificate = values['tls-cert-file'];

@@ -1,12 +1,18 @@
 // Flags that apply only when the server runs as its own process. They are not startCluster options.
 import type { FlagTable } from '../../runtime/options/flag-parser.js';
-import { consoleMode, integerIn, list, oneOf } from './parser/value-parsers.js';
+import { consoleMode, integerIn, list, machineAddress, oneOf } from './parser/value-parsers.js';
 import { fileFlag, switchFlag, listFlag, textFlag } from './parser/flag-builders.js';
 
 export const processFlags = {
+  'cluster-address': {
+    value: 'IP',
+    default: undefined,
+    help: "Run as a member of a cluster at this address of the machine. It sets the defaults of --bind-address and --advertise-address, of --name (the host's name), of --listen-peer-urls (https://IP:2380) and of --shutdown-delay-duration (5s).",
+    parse: machineAddress,
+  },
   join: textFlag(
-    'KUBECONFIG',
-    "Join the cluster of this administrator's kubeconfig, in place of an unreachable member with the same --name. A server that has data checks that it is in that cluster.",
+    'TOKEN|FILE',
+    "Join a cluster with a token from `frontdesk member token`, a file with such a token, or an administrator's kubeconfig, in place of an unreachable member with the same --name. A server that has data checks that it is in that cluster.",
   ),
   'ready-format': {
     value: 'FORMAT',

@@ -9,6 +9,7 @@ import type { FlagTable } from '../../runtime/options/flag-parser.js';
 import {
   serviceUrls,
   boolean,
+  certificateHosts,
   durationIn,
   integerIn,
   ipAddress,
@@ -83,6 +84,10 @@ export const flags = {
   },
   'client-ca-file': fileFlag(
     "CA bundle that verifies client certificates, in addition to the server's own CA.",
+  ),
+  'tls-san': listFlag(
+    certificateHosts,
+    'Further DNS names and IP addresses for the generated serving certificate, such as those of a load balancer.',
   ),
   'tls-cert-file': fileFlag(
     'Serving certificate, followed by any intermediate certificates. Default: a generated certificate.',

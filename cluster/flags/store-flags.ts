@@ -130,7 +130,7 @@ export const clusterFlags = {
     'Require peers to present a certificate signed by a CA in --peer-trusted-ca-file.',
   ),
   'peer-auto-tls': switchFlag(
-    'Generate a self-signed certificate for https peer URLs. Traffic is encrypted, but peers are not authenticated.',
+    "Use mutual TLS from the cluster's CA for https peer URLs. This is also the default without --peer-cert-file.",
   ),
 } as const satisfies FlagTable;
 

@@ -66,6 +66,8 @@ export const logMessages = {
   'this member cannot serve': 'error',
   'this member can serve again': 'info',
   'another member has different settings': 'warn',
+  'this member cannot move to TLS': 'warn',
+  'the peer certificate lacks an advertised address': 'warn',
   'waiting for the server of --join': 'warn',
   'the client certificate of --join must be renewed': 'warn',
   'this member could not return through --join if it lost its disk': 'warn',

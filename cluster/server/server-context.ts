@@ -1,6 +1,6 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
 import type { Clock } from '../../runtime/time/clock.js';
-import type { ClusterEvent, FaultInjector, JoinTarget, Member, Trace } from '../../store/index.js';
+import type { ClusterEvent, FaultInjector, Member, Trace } from '../../store/index.js';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
 import type { Simulation } from '../../simulation/simulation.js';
 import type { Release } from '../../apiserver/releases/release.js';
@@ -16,6 +16,7 @@ import type { MemberSharedSettings } from './storage-backend/shared-settings.js'
 import type { OpenStore } from './storage-backend/types.js';
 import type { MutableCredentials } from './certs/credential-files.js';
 import type { CertificateSource } from './certs/expiration-metric.js';
+import type { ServerJoinTarget } from './certs/join-credentials.js';
 import type { Memory } from '../../runtime/memory/memory.js';
 
 /** The dependencies that the caller injects into a server. */
@@ -35,7 +36,7 @@ export interface ServerDeps {
   /** The console's fault injector, if fault injection is enabled. */
   readonly faultInjector?: FaultInjector | undefined;
   /** The cluster that --join names. */
-  readonly join?: JoinTarget | undefined;
+  readonly join?: ServerJoinTarget | undefined;
   /** The content of --encryption-provider-config, for a host that has no files. */
   readonly encryptionConfig?: string | undefined;
   readonly podBehavior?: PodBehaviorFunction | undefined;

@@ -44,6 +44,7 @@ export const nodeHost: ServerHost = {
         ...new Set([
           ...servingSans(config.bindAddress, config.serviceIpRanges),
           ...(config.advertiseAddress === undefined ? [] : [config.advertiseAddress]),
+          ...config.tlsSans,
         ]),
       ],
     });

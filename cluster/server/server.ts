@@ -290,11 +290,12 @@ async function joinKubernetesService(
 }
 
 /** Names the flag whose URL cannot be bound. The store reports only the address. */
-function withUrlFlag(error: unknown, { store: { peers, clients } }: Config): unknown {
+function withUrlFlag(error: unknown, { store, clusterAddress }: Config): unknown {
   if (!isListenError(error)) return error;
   const { address = '', port = -1 } = error;
   // A Unix socket has a path and no port.
   const suffix = port < 0 ? address : `:${port}`;
+  const { peers, clients } = store;
   const urlsByFlag = {
     'listen-peer-urls': peers.listenUrls,
     'listen-client-urls': clients.listenUrls,
@@ -302,6 +303,6 @@ function withUrlFlag(error: unknown, { store: { peers, clients } }: Config): unk
   };
   for (const [flag, urls] of Object.entries(urlsByFlag))
     if (urls.some((url) => url.replace(/\/$/, '').endsWith(suffix)))
-      return withListenFlags(error, flag);
+      return withListenFlags(error, flag, address === clusterAddress ? 'cluster-address' : flag);
   return error;
 }

@@ -1,5 +1,6 @@
 // The built-in Kubernetes signers and the restrictions that each places on a CSR. See
 // https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers
+import { membersGroup } from '../../apiserver/apimachinery/user-info.js';
 import { kubeletClientSigner } from '../../apiserver/kinds/validation/signer-name.js';
 import type { CertificateRequest, SanType } from '../../apiserver/pki/csr.js';
 
@@ -80,6 +81,8 @@ export function validateCsrForSigner(
   request: CertificateRequest,
   usages: readonly string[],
 ): string | undefined {
+  if (request.organizations.includes(membersGroup))
+    return `the group ${membersGroup} is reserved for the members of the cluster`;
   const signer = signers[signerName];
   return signer === undefined ? 'unknown signer' : signer(request, usages);
 }

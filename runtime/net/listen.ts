@@ -59,6 +59,8 @@ export interface ListenOptions {
   readonly dropped?: () => void;
   /** Called when a TLS client is rejected. `from` is its host:port. */
   readonly rejected?: (from: string, reason: string) => void;
+  /** Called with the server name that a TLS client asked for, if its handshake fails. */
+  readonly onHandshakeFailed?: (serverName: string) => void;
 }
 
 export interface Listeners {
@@ -157,13 +159,20 @@ const byFirstByte =
 
 /** Creates a TLS server that is handed its connections and never listens itself. */
 function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
-  const { protocols, serve, rejected, handshakeMs } = options;
+  const { protocols, serve, rejected, onHandshakeFailed, handshakeMs } = options;
+  // `socket.servername` is set only by a handshake that succeeds.
+  const requestedNames = new WeakMap<TLSSocket, string>();
+  function recordName(this: TLSSocket, name: string, done: (error: null) => void): void {
+    requestedNames.set(this, name);
+    done(null);
+  }
   const { trustedCa, checkCertificate } = tls;
   const server = createTlsServer({
     ...serverTlsOptions({ ...tls, ca: trustedCa }),
     requestCert: trustedCa !== undefined,
     rejectUnauthorized: tls.clientCertAuth,
     ALPNProtocols: [...protocols],
+    ...(onHandshakeFailed && { SNICallback: recordName }),
   });
   if (trustedCa !== undefined) trustIntermediateCas(server);
   limitKeyUpdates(server);
@@ -178,6 +187,8 @@ function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
   });
   server.on('tlsClientError', (error, socket) => {
     rejected?.(formatRemoteAddress(socket), error.message);
+    const serverName = requestedNames.get(socket);
+    if (serverName !== undefined) onHandshakeFailed?.(serverName);
     socket.destroy(); // Node.js does not close the socket after a handshake timeout.
   });
   server.on('secureConnection', (socket) => {

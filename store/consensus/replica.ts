@@ -43,6 +43,7 @@ export class Replica {
   readonly #options: ReplicaOptions;
   readonly #components: ReplicaComponents;
   readonly #driver: Driver;
+  #urlHints: ReadonlyMap<string, readonly string[]> = new Map();
   #seedMembers: readonly MemberInfo[] = [];
   #resolveRemoved: () => void = () => undefined;
   #cancelTickAdvance: () => void = () => undefined;
@@ -318,6 +319,11 @@ export class Replica {
     this.#seedMembers = members;
   }
 
+  /** Sets URLs by member name, which are tried before those of the member list. */
+  setUrlHints(hints: ReadonlyMap<string, readonly string[]>): void {
+    this.#urlHints = hints;
+  }
+
   /**
    * Starts to send a snapshot to a member that is repairing its database. This needs no leader.
    * @throws StoreError 'corrupt', or 'unhealthy' while this member is loading its own state.
@@ -339,7 +345,7 @@ export class Replica {
     const { members } = this.machine;
     const others = this.otherMembers.map((member) => ({
       id: member.id,
-      urls: member.peerUrls,
+      urls: [...new Set([...(this.#urlHints.get(member.name) ?? []), ...member.peerUrls])],
       isStarted: hasStarted(member),
     }));
     this.#deps.transport.setPeers(others, members.removed);

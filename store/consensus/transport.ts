@@ -28,6 +28,8 @@ export interface Peer {
 export interface ForeignCaller {
   readonly urls: readonly string[];
   readonly hasLeader: boolean;
+  /** It has another CA, so only its TLS server name says that it is a member. Any client can send that. */
+  readonly isUnverified?: true;
 }
 
 export interface Transport {

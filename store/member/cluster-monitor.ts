@@ -11,10 +11,13 @@ import type {
   SnapshotTransfer,
   TransportObserver,
 } from './observed-transport.js';
+import { isDialable, sameAddresses } from './peer-urls.js';
 
 export interface ClusterMonitorDeps {
   readonly replica: Replica;
   readonly transport: Transport;
+  /** The URLs that this member advertises, which the member list may not have yet. */
+  readonly peerUrls: readonly string[];
   readonly clock: Clock;
   readonly onEvent: (event: ClusterEvent) => void;
 }
@@ -199,10 +202,28 @@ export class ClusterMonitor implements TransportObserver {
 
   /** A member that is starting serves no API, so its log must show which survivor has the most data. */
   #adviseRecovery(): void {
+    if (this.#hasMoved()) this.#adviseAfterMove();
     const reason =
       `no quorum, at revision ${this.#deps.replica.machine.revision}. If most members are lost for good, ` +
       'stop the rest, and run frontdesk recover --data-dir=DIR on the one with the highest revision';
     this.#deps.onEvent({ type: 'not-ready', reason });
+  }
+
+  #hasMoved(): boolean {
+    const { replica, peerUrls } = this.#deps;
+    const listed = replica.machine.members.get(replica.identity.memberId)?.peerUrls ?? peerUrls;
+    return peerUrls.every(isDialable) && !sameAddresses(listed, peerUrls);
+  }
+
+  #adviseAfterMove(): void {
+    const { replica, peerUrls, onEvent } = this.#deps;
+    const { members } = replica.machine;
+    const own = peerUrls.map((url) => `${members.nameOf(replica.identity.memberId)}=${url}`);
+    const others = replica.otherMembers.map(({ name }) => `${name}=URL`);
+    const reason =
+      'this member has a new address. If the others have moved too, restart each with all the new peer URLs ' +
+      `in --initial-cluster=${[...own, ...others].join()}`;
+    onEvent({ type: 'not-ready', reason });
   }
 
   #explainStartup(): string {
@@ -210,7 +231,8 @@ export class ClusterMonitor implements TransportObserver {
     if (this.#isReceiving) return 'receiving a snapshot from the leader';
     if (hasLeader)
       return `catching up with leader ${machine.members.nameOf(leader)}, at log entry ${appliedIndex}`;
-    const urls = machine.members.get(identity.memberId)?.peerUrls.join() ?? 'its peer URL';
+    const listed = machine.members.get(identity.memberId)?.peerUrls.join() ?? 'its peer URL';
+    const urls = this.#hasMoved() ? this.#deps.peerUrls.join() : listed;
     return `no leader has contacted this member. Check that the others can reach it at ${urls}, and that no copy of it is running`;
   }
 

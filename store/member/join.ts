@@ -53,6 +53,7 @@ export async function addSelfAsLearner(
   const peerUrls = normalizePeerUrls(options.peerUrls);
   if (!peerUrls.every(isDialable))
     throw cannotJoin(`peers cannot dial ${peerUrls.join()}: set --initial-advertise-peer-urls`);
+  await deps.cluster.prepare?.(status);
   const clusterId = BigInt(`0x${status.clusterId}`);
   const id = BigInt(`0x${randomId(random)}`);
   const identity = { clusterId, memberId: id };

@@ -112,7 +112,9 @@ async function buildMember(
     const onEvent = (event: ClusterEvent): void => {
       onClusterEvent?.(event, replica.identity);
     };
-    if (onClusterEvent) monitor = new ClusterMonitor({ replica, transport, clock, onEvent });
+    const { peerUrls } = options;
+    if (onClusterEvent)
+      monitor = new ClusterMonitor({ replica, transport, peerUrls, clock, onEvent });
     const { machine } = replica;
     const proposer = new Proposer(replica, transport, counters, options);
     const deps = {

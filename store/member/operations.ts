@@ -71,7 +71,9 @@ export class Operations implements ClusterOperations {
   async join(request: JoinRequest): Promise<ChangeOutcome> {
     const { members, hasQuorum } = await this.status();
     if (!this.#deps.options.transport)
-      return refuse('the server listens for no peers: restart it with --listen-peer-urls');
+      return refuse(
+        'the server listens for no peers: restart it with --listen-peer-urls or --cluster-address',
+      );
     if (!hasQuorum) return noQuorum(members);
     try {
       const reply = await this.#deps.forwardToLeader({ type: 'member-join', ...request });
@@ -133,7 +135,7 @@ export class Operations implements ClusterOperations {
     }
   }
 
-  async #statusOf({ id, name, peerUrls, isLearner }: MemberInfo): Promise<MemberStatus> {
+  async #statusOf({ id, name, peerUrls, isLearner, dataDir }: MemberInfo): Promise<MemberStatus> {
     const { machine, replica, options } = this.#deps;
     const state = await this.#askForState(id);
     const voterRole = id === replica.leader ? 'leader' : 'follower';
@@ -143,6 +145,7 @@ export class Operations implements ClusterOperations {
       name,
       role: isLearner ? 'learner' : voterRole,
       peerUrls: options.transport ? peerUrls : [],
+      ...(dataDir !== undefined && { dataDir }),
       ...state,
       alarms: alarms.map(({ alarm }) => alarm.toUpperCase()),
     };

@@ -27,6 +27,7 @@ type MemberNotice =
   | 'this member cannot serve'
   | 'this member can serve again'
   | 'another member has different settings'
+  | 'this member cannot move to TLS'
   | 'waiting for the server of --join'
   | 'this member could not return through --join if it lost its disk'
   | '--join has no effect: this server is a cluster of its own'
@@ -49,7 +50,7 @@ export interface MemberOptions {
   readonly clientUrls?: readonly string[];
   /**
    * etcd's --initial-cluster: the peer URLs of every member by name, including this one. Defaults
-   * to this member alone. It is used only at the first start.
+   * to this member alone. It is used at the first start, and with `updatesPeerUrls` after a move.
    */
   readonly initialCluster?: ReadonlyMap<string, readonly string[]>;
   /** etcd's --initial-cluster-state. 'existing' joins a running cluster. Defaults to 'new'. */
@@ -94,6 +95,8 @@ export interface MemberOptions {
   readonly corruptCheckMs?: number;
   /** Whether a member that has moved replaces its URLs in the member list with `peerUrls`. etcd does not. */
   readonly updatesPeerUrls?: boolean;
+  /** See `MemberInfo.dataDir`. */
+  readonly publishedDataDir?: string;
   /** Whether a learner, which serves neither watches nor writes, opens only once it is promoted. */
   readonly waitsForPromotion?: boolean;
   /** Aborts opening, which otherwise waits indefinitely for a quorum. */

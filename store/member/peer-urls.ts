@@ -24,5 +24,13 @@ export function sameUrls(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.toSorted().every((url, i) => url === sorted[i]);
 }
 
+/** True if the lists differ at most in whether they use TLS. */
+export const sameAddresses = (a: readonly string[], b: readonly string[]): boolean =>
+  sameUrls(addressesOf(a), addressesOf(b));
+
+const addressesOf = (urls: readonly string[]): readonly string[] => [
+  ...new Set(urls.map((url) => url.replace(/^https?:/, ''))),
+];
+
 /** A wildcard address and port 0 can be bound, but a peer cannot connect to them. */
 export const isDialable = (url: string): boolean => !/\/\/(0\.0\.0\.0|\[::\]):|:0\/?$/.test(url);

@@ -6,8 +6,8 @@ import type { MemberInfo } from '../member-api.js';
 import { randomId } from '../state/history-id.js';
 import { hasStarted } from '../state/members.js';
 import type { BaseMemberDeps } from './member-deps.js';
-import { isDialable, sameUrls } from './peer-urls.js';
-import { probePeerUrl } from './probe-peer-url.js';
+import { isDialable, sameAddresses, sameUrls } from './peer-urls.js';
+import { probePeerUrl, type ProbeResult } from './probe-peer-url.js';
 
 /** Errors from an election or from overload, which are retried. */
 const transientCodes: readonly StoreErrorCode[] = [
@@ -28,7 +28,7 @@ export async function publishAttributes(
   { machine, replica, options, clock, random, onEvent }: BaseMemberDeps,
   clientUrls = options.clientUrls,
 ): Promise<void> {
-  const { name, peerUrls } = options;
+  const { name, peerUrls, publishedDataDir: dataDir } = options;
   const { memberId: id } = replica.identity;
   // Like etcd, a multi-member cluster publishes at every start, because the stored member list
   // of a peer may lack this member's start.
@@ -41,6 +41,7 @@ export async function publishAttributes(
       !mustPropose &&
       known?.name === name &&
       known.clientUrls.join() === clientUrls.join() &&
+      (dataDir === undefined || known.dataDir === dataDir) &&
       hasStarted(known) &&
       machine.members.clusterVersion !== undefined;
     if (isPublished) return;
@@ -52,6 +53,7 @@ export async function publishAttributes(
         clientUrls,
         peerUrls,
         ...firstStart,
+        ...(dataDir !== undefined && { dataDir }),
       });
       mustPropose = false;
       if (known !== undefined && hasStarted(known) && known.name !== name)
@@ -66,18 +68,41 @@ export async function publishAttributes(
 }
 
 /**
- * Corrects the member list if this member has moved, because a new member could not reach it at its
- * old URLs. Any other difference is only reported.
+ * Corrects the member list if this member has moved or begun to use TLS, because a new member could
+ * not reach it at its old URLs. Any other difference is only reported.
  */
 export async function reconcilePeerUrls(deps: BaseMemberDeps): Promise<void> {
   const { machine, replica, options, onEvent } = deps;
   const member = machine.members.get(replica.identity.memberId);
   const peerUrls = options.peerUrls.toSorted();
   if (!member || sameUrls(member.peerUrls, peerUrls) || !peerUrls.every(isDialable)) return;
+  if (options.updatesPeerUrls && !(await checkTlsToPeers(deps))) return;
   const isOnlyVoter = replica.membership.voters.length === 1 && !replica.isLearner;
   const shouldUpdate = options.updatesPeerUrls && (isOnlyVoter || (await hasMoved(deps, member)));
   const isUpdated = shouldUpdate && (await updatePeerUrls(deps, peerUrls));
   onEvent({ type: isUpdated ? 'peer-urls-updated' : 'peer-urls-outdated', member, peerUrls });
+}
+
+/**
+ * Clear text ends when the last member has an https URL. A member that listens on both therefore adds
+ * its own only if TLS works with each peer that has one, so that different CAs cannot split the cluster.
+ */
+async function checkTlsToPeers({ replica, transport, options }: BaseMemberDeps): Promise<boolean> {
+  const findUrl = (urls: readonly string[], scheme: string): string | undefined =>
+    urls.find((url) => url.startsWith(`${scheme}:`));
+  if (!findUrl(options.peerUrls, 'http') || !findUrl(options.peerUrls, 'https')) return true;
+  for (const { id, name, peerUrls } of replica.otherMembers) {
+    const [clearUrl, secureUrl] = [findUrl(peerUrls, 'http'), findUrl(peerUrls, 'https')];
+    if (clearUrl === undefined || secureUrl === undefined) continue;
+    const expected = { clusterId: replica.identity.clusterId, memberId: id };
+    const probe = (url: string): Promise<ProbeResult> =>
+      probePeerUrl(transport, url, options.electionMs, expected);
+    const [clear, secure] = await Promise.all([probe(clearUrl), probe(secureUrl)]);
+    if (secure.isFound || !clear.isFound) continue;
+    options.onNotice?.('this member cannot move to TLS', { member: name, reason: secure.reason });
+    return false;
+  }
+  return true;
 }
 
 /** A mistyped URL must not replace one at which the peers still reach this member. */
@@ -87,7 +112,8 @@ async function hasMoved(
 ): Promise<boolean> {
   const answersAt = async (url: string): Promise<boolean> =>
     (await probePeerUrl(transport, url, options.electionMs, replica.identity)).isFound;
-  const atListed = await Promise.all(listed.peerUrls.map(answersAt));
+  const formerUrls = sameAddresses(listed.peerUrls, options.peerUrls) ? [] : listed.peerUrls;
+  const atListed = await Promise.all(formerUrls.map(answersAt));
   return (
     !atListed.includes(true) && (await Promise.all(options.peerUrls.map(answersAt))).every(Boolean)
   );

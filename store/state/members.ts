@@ -35,6 +35,7 @@ export type MemberCommand =
       readonly peerUrls: readonly string[];
       /** Recorded unless the member has started before. */
       readonly firstStartId?: string;
+      readonly dataDir?: string;
     }
   | {
       readonly type: 'member-update';
@@ -128,10 +129,17 @@ export class Members {
     const member = this.#byId.get(id);
     if (command.type === 'member-publish') {
       if (!member && this.#byId.size > 0) throw new StoreError('member-not-found');
-      const { name, clientUrls, firstStartId } = command;
+      const { name, clientUrls, firstStartId, dataDir } = command;
       const known = member ?? { peerUrls, isLearner: false };
       const isFirst = firstStartId !== undefined && member !== undefined && !hasStarted(member);
-      const published = { ...known, id, name, clientUrls, ...(isFirst && { firstStartId }) };
+      const published = {
+        ...known,
+        id,
+        name,
+        clientUrls,
+        ...(isFirst && { firstStartId }),
+        ...(dataDir !== undefined && { dataDir }),
+      };
       const writes = this.#put(
         clientUrls.length > 0 ? published : { ...published, isStarted: true },
       );
@@ -204,13 +212,14 @@ export function memberRemovalWrites(id: bigint): readonly BackendWrite[] {
  * Writes the fields in etcd's order and omits empty ones. JSON.stringify cannot write a 64-bit ID.
  */
 export function encodeMember(member: MemberInfo): Uint8Array {
-  const { id, peerUrls, isLearner, name, clientUrls, isStarted, firstStartId } = member;
+  const { id, peerUrls, isLearner, name, clientUrls, isStarted, firstStartId, dataDir } = member;
   const fields = [`"id":${id.toString()}`, `"peerURLs":${json(peerUrls)}`];
   if (isLearner) fields.push('"isLearner":true');
   if (name !== '') fields.push(`"name":${json(name)}`);
   if (clientUrls.length > 0) fields.push(`"clientURLs":${json(clientUrls)}`);
   if (isStarted) fields.push('"started":true');
   if (firstStartId !== undefined) fields.push(`"firstStartID":${json(firstStartId)}`);
+  if (dataDir !== undefined) fields.push(`"dataDir":${json(dataDir)}`);
   return Buffer.from(`{${fields.join(',')}}`);
 }
 
@@ -230,6 +239,7 @@ export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
     readonly clientURLs?: readonly string[] | null;
     readonly started?: boolean;
     readonly firstStartID?: string;
+    readonly dataDir?: string;
   };
   return {
     id,
@@ -239,6 +249,7 @@ export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
     isLearner: stored.isLearner ?? false,
     ...(stored.started === true && { isStarted: true }),
     ...(stored.firstStartID !== undefined && { firstStartId: stored.firstStartID }),
+    ...(stored.dataDir !== undefined && { dataDir: stored.dataDir }),
   };
 }
 

@@ -83,7 +83,7 @@ describeWithEtcd(
         -CAcreateserial -days $1 -out renewed.crt -extfile <(echo subjectAltName=IP:127.0.0.1)
     }
     renew() {
-      ${clusterGuide('Renew peer certificates')[0]}
+      ${clusterGuide('Use your own peer certificates')[0]}
     }
     all_reloaded() { [[ $(grep -l 'file reloaded' server.*/log | wc -l) == 3 ]]; }
     issue 1

@@ -6,6 +6,7 @@
 //   DELETE /store/v1/members?name=NAME                      removes a member
 //   GET    /store/v1/snapshot                               a snapshot, followed by its SHA-256
 //   GET    /store/v1/ca                                     the CA and its key, for a new member
+//   POST   /store/v1/tokens                                 a token that obtains the CA
 //   POST   /store/v1/recovery-key?publicKey=HEX&force=true  sets the recovery key
 import { createHash } from 'node:crypto';
 import { errorMessage } from '../../../runtime/text/error-message.js';
@@ -33,6 +34,7 @@ export interface StoreRouteDeps {
   readonly discloseCa: (context: RequestContext) => KeyPair;
   /** Throws an ApiError unless the caller may have the key of the server's CA. */
   readonly authorizeRecoveryKey: (context: RequestContext) => void;
+  readonly createJoinToken: (ca: KeyPair) => string;
 }
 
 /** The caller must have checked that the user is an administrator, or may save a snapshot. */
@@ -49,7 +51,13 @@ export const storeRoutes: readonly (readonly ['get' | 'post' | 'delete', string,
   ['get', snapshotPath, sendSnapshot],
   ['post', '/store/v1/recovery-key', setRecoveryKey],
   ['get', '/store/v1/ca', (context, _, { discloseCa }) => jsonReply(context, discloseCa(context))],
+  ['post', '/store/v1/tokens', createToken],
 ];
+
+/** Only a caller that may have the CA's key can create a token that obtains it. */
+function createToken(context: RequestContext, _: MemberApi, deps: StoreRouteDeps): Reply {
+  return jsonReply(context, { token: deps.createJoinToken(deps.discloseCa(context)) });
+}
 
 async function listMembers(context: RequestContext, member: MemberApi): Promise<Reply> {
   const status = await member.operations.status();

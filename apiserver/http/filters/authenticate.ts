@@ -5,19 +5,27 @@ import { ApiError, unauthorized } from '../../apimachinery/api-error.js';
 import type { Authenticator } from '../../auth/authentication/authenticator.js';
 import type { Identity } from '../../auth/authentication/x509.js';
 import { isPublicPath } from '../../auth/authorization/authorizer.js';
-import { anonymous } from '../../apimachinery/user-info.js';
+import { anonymous, type UserInfo } from '../../apimachinery/user-info.js';
 import { warningHeader } from '../response/util.js';
 import type { RequestContext, Filter } from '../request-context.js';
 
 /** A set allows anonymous requests for exactly those paths. */
 export type AnonymousMode = 'public-paths' | 'all' | 'none' | ReadonlySet<string>;
 
+/** Returns the user of a join token, which is valid for one route and so is no ordinary token. */
+export type IdentifyJoiner = (context: RequestContext) => UserInfo | undefined;
+
 export const authenticate =
-  (authenticator: Authenticator, mode: AnonymousMode): Filter =>
-  (context) =>
-    andThen(identify(authenticator, context), (identity) => {
+  (authenticator: Authenticator, mode: AnonymousMode, identifyJoiner?: IdentifyJoiner): Filter =>
+  (context) => {
+    const joiner = identifyJoiner?.(context);
+    const found = joiner
+      ? ({ type: 'user', user: joiner } as const)
+      : identify(authenticator, context);
+    return andThen(found, (identity) => {
       applyIdentity(context, identity, mode);
     });
+  };
 
 /**
  * Prevents cross-site WebSocket hijacking. A browser lets any page open a WebSocket with the user's

@@ -43,6 +43,8 @@ export interface ListenerConfig {
   readonly serving: KeyPair;
   /** The client CA certificates, in PEM. */
   readonly clientCas: readonly string[];
+  /** Returns the certificate for clients that ask for its server name, if there is one. */
+  readonly loadNamedCertificate?: () => Promise<NamedCertificate | undefined>;
   readonly memory: Memory;
   readonly connectionLimits: ConnectionLimits;
   readonly requestTimeoutMs: number;
@@ -50,6 +52,12 @@ export interface ListenerConfig {
   readonly maxHttp2Streams: number;
   /** Returns true if an extension API server serves the URL, and so decides about an upgrade. */
   readonly isAggregated?: ((url: string) => boolean) | undefined;
+}
+
+export interface NamedCertificate extends KeyPair {
+  readonly serverName: string;
+  /** The only CA whose client certificates are accepted under this name. */
+  readonly clientCa: string;
 }
 
 const maxHeaderBytes = 64 * 1024;
@@ -104,6 +112,8 @@ export class Listener {
     failures: FailureLog,
   ): Promise<Listener> {
     const server = createHttpsServer(config);
+    const named = await config.loadNamedCertificate?.();
+    if (named) server.addContext(named.serverName, tlsOptionsOf(named, [named.clientCa]));
     const listener = new Listener(server, config, clock);
     const requestGate = new RequestGate();
     const closesWhenIdle = (socket: Socket): boolean => connections.closesWhenIdle(socket);

@@ -42,6 +42,7 @@ export const flagGroups: readonly FlagGroup[] = [
       'authentication-*',
       'oidc-*',
       'authorization-*',
+      'tls-san',
       'tls-cert-file',
       'tls-private-key-file',
       'cert-dir',
@@ -82,8 +83,9 @@ export const flagGroups: readonly FlagGroup[] = [
   {
     title: 'Clustering (etcd flags)',
     names: [
-      'name',
+      'cluster-address',
       'join',
+      'name',
       'initial-cluster',
       'listen-peer-urls',
       'initial-advertise-peer-urls',

@@ -189,3 +189,20 @@ export function consoleMode(text: string): 'view' | 'control' | undefined {
   if (text === 'control') return 'control';
   throw new Error('must be view or control');
 }
+
+/** An IP address at which other machines can reach this one. */
+export function machineAddress(text: string): string {
+  if (/^[0.:]+$/.test(ipAddress(text)))
+    throw new Error('expected the address at which the other members reach this machine');
+  return text;
+}
+
+/** A list of the DNS names and IP addresses that a certificate can hold. */
+export function certificateHosts(text: string): readonly string[] {
+  const hosts = list(text).map((host) => host.toLowerCase());
+  const isName = (host: string): boolean => /^(?:\*\.)?[\w-]+(?:\.[\w-]+)*$/.test(host);
+  const invalid = hosts.find((host) => isIP(host) === 0 && !isName(host));
+  if (invalid !== undefined)
+    throw new Error(`expected a DNS name or an IP address without a port, not ${invalid}`);
+  return hosts;
+}

@@ -2,28 +2,51 @@
 // Otherwise, a private key leaves a server only sealed to the recovery key, in a snapshot.
 import { TLSSocket } from 'node:tls';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { isMaster } from '../../../apiserver/apimachinery/user-info.js';
+import {
+  isMaster,
+  mastersGroup,
+  type UserInfo,
+} from '../../../apiserver/apimachinery/user-info.js';
 import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
 import type { RequestContext } from '../../../apiserver/http/request-context.js';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
 import { caCommonName, isGeneratedCa, type Pki } from '../../../apiserver/pki/pki.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 import type { Config } from '../../flags/config.js';
+import { isValidJoinToken } from './join-token.js';
 
 const refuse = (message: string): ApiError => new ApiError(403, 'Forbidden', message);
+
+/** `identifyJoiner` returns this very object, so no other authenticator can claim to be it. */
+const joiner: UserInfo = {
+  name: 'frontdesk:join-token',
+  uid: '',
+  groups: [mastersGroup, 'system:authenticated'],
+  extra: {},
+};
+
+/** A join token authenticates only the request for the CA. */
+export function identifyJoiner({ info, request }: RequestContext, pki: Pki): UserInfo | undefined {
+  if (info.path !== '/store/v1/ca' || info.verb !== 'get') return undefined;
+  const token = request.headers.authorization?.replace(/^Bearer /, '') ?? '';
+  return isValidJoinToken(token, pki.authorityKey, systemTimeMs()) ? joiner : undefined;
+}
 
 /**
  * The caller's certificate must come from this very CA, so that the key outlasts no credential that
  * can be revoked. That excludes the CAs of other members too: while members replace a stolen key one
- * after the other, the old key must not obtain the new one.
+ * after the other, the old key must not obtain the new one. A join token stands for such a caller.
  */
 function mayHaveCaKey(
-  { request: { socket }, impersonator }: RequestContext,
+  { request: { socket }, impersonator, user: caller }: RequestContext,
   authenticator: Authenticator,
   pki: Pki,
 ): boolean {
+  if (impersonator !== undefined) return false;
+  if (caller === joiner) return true;
   const user =
     socket instanceof TLSSocket ? authenticator.userCertifiedBy(pki.authority, socket) : undefined;
-  return user !== undefined && isMaster(user) && impersonator === undefined;
+  return user !== undefined && isMaster(user);
 }
 
 const requirement =
@@ -39,7 +62,7 @@ export function discloseCa(
   if (!mayHaveCaKey(context, authenticator, pki))
     throw refuse(`the CA is sent only for ${requirement}`);
   if (config.store.peers.listenUrls.length === 0)
-    throw refuse('a server without --listen-peer-urls does not send its CA');
+    throw refuse('a server without --cluster-address or --listen-peer-urls does not send its CA');
   const ca = { certificate: pki.authority, key: pki.authorityKey };
   if (!isGeneratedCa(ca, caCommonName)) throw refuse('a CA that the operator supplied is not sent');
   return ca;

@@ -17,8 +17,9 @@ export interface CertificatesInUse {
 export function certificateExpirationMetric(
   {
     credentials,
+    join,
     certificateSources = [],
-  }: Pick<ServerContext, 'credentials' | 'certificateSources'>,
+  }: Pick<ServerContext, 'credentials' | 'join' | 'certificateSources'>,
   pki: Pki,
 ): MetricFamily {
   const own: ReturnType<CertificateSource> = {
@@ -31,6 +32,7 @@ export function certificateExpirationMetric(
       certificate: credentials.kubeletClient?.certificate,
       ca: credentials.kubeletCa,
     },
+    join: { certificate: join?.clientCertificate() },
     'proxy-client': { certificate: credentials.proxyClient?.certificate },
   };
   const inUse = [own, ...certificateSources.map((source) => source())];

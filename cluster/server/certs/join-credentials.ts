@@ -7,20 +7,32 @@ import { readCredentials, readServerEndpoint } from '../../../apiserver/kubeconf
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
 import { readFileIfExists, renewBeforeMs, saveReceivedCa } from '../../../apiserver/pki/pki.js';
 import { readClientConfig } from '../../../client/transport/kubeconfig-loader.js';
+import type { JoinTarget } from '../../../store/index.js';
 import type { Config } from '../../flags/config.js';
 import type { Log, LogMessage } from '../logger.js';
 import type { Clock } from '../../../runtime/time/clock.js';
 import { dayMs } from '../../../runtime/time/time-units.js';
 import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.js';
 
+/** The server that --join names, with what this server needs to know of its credentials. */
+export interface ServerJoinTarget extends JoinTarget {
+  /** Returns the cluster's CA if this member has asked for it in order to join with TLS. */
+  heldCa(): KeyPair | undefined;
+  /** Returns the client certificate that the kubeconfig had at the last request. */
+  clientCertificate(): string | undefined;
+}
+
 export type CaAnswer =
   | { readonly type: 'ca'; readonly ca: KeyPair }
   | { readonly type: 'none'; readonly reason: string };
 
-/** A member that has a CA keeps it. If the server withholds its CA, the start creates one. */
+/**
+ * A member that has a CA keeps it. If the server withholds its CA, the start creates one.
+ * @param kubeconfig Undefined for a token.
+ */
 export async function receiveCa(
   { dataDir = '', servingFiles }: Config,
-  kubeconfig: string,
+  kubeconfig: string | undefined,
   requestCa: () => Promise<CaAnswer>,
   log: Log,
 ): Promise<void> {
@@ -37,7 +49,10 @@ export async function receiveCa(
   const key = await readFileIfExists(join(directory, 'ca.key'));
   if (key !== undefined) {
     // The start reports a key or a certificate that cannot be parsed.
-    if (await distrustsCa(kubeconfig, directory, key).catch(() => false))
+    if (
+      kubeconfig !== undefined &&
+      (await distrustsCa(kubeconfig, directory, key).catch(() => false))
+    )
       warn(
         "this member's CA is not the cluster's",
         `${directory} already had a CA, which ${kubeconfig} does not trust`,
@@ -63,25 +78,35 @@ async function distrustsCa(kubeconfig: string, directory: string, key: string): 
   return ![...pemBlocks(bundle)].some(({ text }) => isOwnCaOrIssuer(new X509Certificate(text)));
 }
 
-/** Returns a check that warns at most once a day, from 30 days before the certificate expires. */
-export function createExpiryCheck(kubeconfig: string, clock: Clock, log: Log): () => Promise<void> {
+/**
+ * Returns a check that warns at most once a day, from 30 days before the certificate expires. It
+ * resolves to that certificate.
+ */
+export function createExpiryCheck(
+  kubeconfig: string,
+  clock: Clock,
+  log: Log,
+): () => Promise<string | undefined> {
   let nextWarningMs = -Infinity;
   return async () => {
-    if (clock.monotonic() < nextWarningMs) return;
     // The request to the server reports a kubeconfig that cannot be read.
-    const expiresAtMs = await readExpiryMs(kubeconfig).catch(() => Infinity);
-    if (expiresAtMs - clock.now() > renewBeforeMs) return;
+    const certificate = await readClientCertificate(kubeconfig).catch(() => undefined);
+    if (certificate === undefined) return undefined;
+    const expiresAtMs = Date.parse(certificate.validTo);
+    const isDue = expiresAtMs - clock.now() <= renewBeforeMs && clock.monotonic() >= nextWarningMs;
+    if (!isDue) return certificate.toString();
     nextWarningMs = clock.monotonic() + dayMs;
     log('the client certificate of --join must be renewed', {
       kubeconfig,
       expiry: new Date(expiresAtMs).toISOString(),
       advice: "copy a member's current kubeconfig to that file again. No restart is needed",
     });
+    return certificate.toString();
   };
 }
 
 /** An exec plugin is not run, because it renews its certificates itself. */
-async function readExpiryMs(kubeconfig: string): Promise<number> {
+async function readClientCertificate(kubeconfig: string): Promise<X509Certificate | undefined> {
   const { keyPair } = await readCredentials((await readClientConfig(kubeconfig)).user);
-  return keyPair ? Date.parse(new X509Certificate(keyPair.certificate).validTo) : Infinity;
+  return keyPair && new X509Certificate(keyPair.certificate);
 }

@@ -1,11 +1,13 @@
 // Implements etcd's additional certificate checks: the CRL and the allowed names. The CRL is
 // reloaded when its file changes, so revocation needs no restart.
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { mastersGroup } from '../../../apiserver/apimachinery/user-info.js';
 import { normalizeSerial, revokedSerials } from '../../../apiserver/pki/crl.js';
 import { subjectNames, type SubjectNames } from '../../../apiserver/pki/subject-names.js';
+import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
+import { hostAndPort, isSocketFile } from '../../flags/parser/url-parsers.js';
 import type { TlsLimits } from '../../flags/member-config.js';
 import { readInputFile } from '../../../runtime/files/read-input.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
@@ -62,6 +64,15 @@ const matchesHost = (certificate: X509Certificate, host: string): boolean =>
   (isIP(host) === 0
     ? certificate.checkHost(host, { subject: 'never' })
     : certificate.checkIP(host)) !== undefined;
+
+/** Returns the hosts of the URLs for which a client would reject the certificate. */
+export function findUncoveredHosts(pem: Uint8Array, urls: readonly string[]): readonly string[] {
+  const certificate = new X509Certificate(pem);
+  return urls
+    .filter((url) => !isSocketFile(url))
+    .map((url) => hostAndPort(url).host)
+    .filter((host) => !isUnspecified(host) && !matchesHost(certificate, host));
+}
 
 function createCrlCheck(path: string, flag: string): CertificateCheck {
   let loadedFingerprint = '';

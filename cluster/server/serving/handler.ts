@@ -23,6 +23,7 @@ import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
 import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.js';
 import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.js';
 import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.js';
+import type { IdentifyJoiner } from '../../../apiserver/http/filters/authenticate.js';
 import type { MetricsDeps } from '../../../apiserver/http/metrics/endpoint.js';
 import type { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
 import type { RequestInfo } from '../../../apiserver/http/filters/request-info.js';
@@ -54,6 +55,7 @@ export interface HandlerDeps extends StoreRouteDeps {
   readonly rest: Rest;
   /** Identifies the user of a request, from any kind of credential. */
   readonly authenticator: Authenticator;
+  readonly identifyJoiner: IdentifyJoiner;
   readonly authorizer: Authorizer;
   /**
    * The JWT and webhook authenticators, which `authenticator` calls. The handler reads only their
@@ -183,6 +185,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       member: handlerDeps.node,
       discloseCa: handlerDeps.discloseCa,
       authorizeRecoveryKey: handlerDeps.authorizeRecoveryKey,
+      createJoinToken: handlerDeps.createJoinToken,
       keyRoot: apiDeps.layout.root,
       apiPaths: () => apiPathsOf(servedGroups(resources, aggregated())),
     },

@@ -15,7 +15,11 @@ import type { ServerContext } from '../server-context.js';
 import type { ApiListener } from '../server-host.js';
 import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import { generatedKubeletClient } from '../certs/client-certificates.js';
-import { authorizeRecoveryKey, discloseCa } from '../certs/disclose-ca.js';
+import { authorizeRecoveryKey, discloseCa, identifyJoiner } from '../certs/disclose-ca.js';
+import { createJoinToken } from '../certs/join-token.js';
+import { loadMemberApiCertificate } from '../certs/member-tls.js';
+import { hostAndPort } from '../../flags/parser/url-parsers.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 import { chooseConnectionLimits } from './connection-limits.js';
 import { createFlowControl } from './flow-control.js';
 import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
@@ -62,6 +66,13 @@ function warnIfAddressNotServed(
   });
 }
 
+/** A server that listens on all addresses is reached where its peers reach it. */
+function hostForJoiners({ advertiseAddress, bindAddress, store }: Config): string {
+  const peerHosts = store.peers.advertiseUrls.map((url) => hostAndPort(url).host);
+  const hosts = [advertiseAddress ?? bindAddress, ...peerHosts];
+  return hosts.find((host) => !isUnspecified(host)) ?? '127.0.0.1';
+}
+
 export async function serveApi(
   config: Config,
   context: ServerContext & Pick<HandlerDeps, 'aggregator'>,
@@ -92,6 +103,8 @@ export async function serveApi(
     authorizeRecoveryKey: (request) => {
       authorizeRecoveryKey(request, access.authenticator, pki);
     },
+    identifyJoiner: (request) => identifyJoiner(request, pki),
+    createJoinToken: (ca) => createJoinToken(ca, addressOf(hostForJoiners(config)), systemTimeMs()),
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(memory),
     proxy: proxyDeps(config, context, pki),
@@ -107,6 +120,7 @@ export async function serveApi(
     connectionLimits: chooseConnectionLimits(config, context),
     isAggregated: context.aggregator?.serves,
     serving: credentials.serving ?? pki.serving,
+    loadNamedCertificate: () => loadMemberApiCertificate(config, pki),
     clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
   };
   const listener = await host

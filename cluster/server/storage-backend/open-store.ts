@@ -1,8 +1,10 @@
 // Opens the embedded store or connects to an external etcd. This runs early in startup, because the
 // member's lock on the data directory protects another server's files.
+import { resolve } from 'node:path';
 import type { Config } from '../../flags/config.js';
 import { memberOptions } from '../../flags/member-options.js';
 import { raftLeadership } from '../../../controllers/framework/leader-election.js';
+import { loadMemberTls, peersUseClusterCa } from '../certs/member-tls.js';
 import { openEtcdStore } from './external-etcd.js';
 import type { OpenStore, OpenStoreDeps } from './types.js';
 import { NoLeaderTimeout } from './no-leader-timeout.js';
@@ -26,6 +28,8 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     log,
     signal: deps.lifetime.signal,
     certificateSources: deps.certificateSources,
+    ...(dataDir !== undefined &&
+      peersUseClusterCa(config) && { loadTls: () => loadMemberTls(dataDir, deps.join?.heldCa()) }),
   });
   const opening = openMember({
     ...memberOptions(config.store, dataDir),
@@ -42,6 +46,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     ...(deps.initialRevision !== undefined && { initialRevision: deps.initialRevision }),
     ...(faultInjector && { faultInjector }),
     ...(transport && { transport, onClusterEvent }),
+    ...(transport && dataDir !== undefined && { publishedDataDir: resolve(dataDir) }),
     ...(signal && { signal }),
     onFatal: (error) => {
       fail(error);

@@ -1,9 +1,8 @@
 // Opens the gRPC transport between members, with TLS for https peer URLs.
 import { join } from 'node:path';
-import { UsageError } from '../../flags/config.js';
 import type { MemberConfig } from '../../flags/member-config.js';
 import { isSecure } from '../../flags/parser/url-parsers.js';
-import { openPeers, type PeerTls, type Transport } from '../../../store/index.js';
+import { openPeers, type PeersTls, type PeerTls, type Transport } from '../../../store/index.js';
 import type { ListenerTls } from '../../../runtime/net/listen.js';
 import {
   readKeyPair,
@@ -11,7 +10,13 @@ import {
   tlsMaterial,
   type TlsRequest,
 } from '../certs/listener-tls.js';
+import { findUncoveredHosts } from '../certs/peer-verification.js';
 import { watchTlsFiles, type TlsReloadDeps } from '../certs/reload-listener-tls.js';
+
+export interface TransportDeps extends TlsReloadDeps {
+  /** Replaces the files of the flags, and the self-signed certificate of etcd's --peer-auto-tls. */
+  readonly loadTls?: (() => Promise<PeersTls>) | undefined;
+}
 
 /**
  * Returns undefined if there are no peer URLs.
@@ -21,22 +26,27 @@ import { watchTlsFiles, type TlsReloadDeps } from '../certs/reload-listener-tls.
 export async function openTransport(
   { peers, electionMs }: Pick<MemberConfig, 'peers' | 'electionMs'>,
   dataDir: string | undefined,
-  deps: TlsReloadDeps,
+  deps: TransportDeps,
   rejected?: (from: string, why: string) => void,
 ): Promise<Transport | undefined> {
   const { listenUrls, advertiseUrls, tls: files } = peers;
   if (listenUrls.length === 0) return undefined;
-  if (listenUrls.some(isSecure) && !listenUrls.every(isSecure)) {
-    throw new UsageError('--listen-peer-urls must be all http or all https');
-  }
+  const options = { listenUrls, advertiseUrls, clock: deps.clock, electionMs };
+  if (deps.loadTls) return openPeers({ ...options, loadTls: deps.loadTls });
   const directory = dataDir && join(dataDir, 'fixtures', 'peer');
   const request: TlsRequest = { listenerType: 'peer', files, listenUrls, directory };
   const latest = await watchTlsFiles(request, deps, () => readPeerTls(request));
-  const options = { listenUrls, advertiseUrls, clock: deps.clock, electionMs };
   if (latest === undefined) return openPeers(options);
   deps.certificateSources?.push(() => ({
     peer: { certificate: latest().incoming.cert, ca: latest().incoming.trustedCa },
   }));
+  const uncovered = findUncoveredHosts(latest().incoming.cert, advertiseUrls.filter(isSecure));
+  if (files.certificate !== undefined && uncovered.length > 0)
+    deps.log('the peer certificate lacks an advertised address', {
+      path: files.certificate,
+      address: uncovered.join(),
+      advice: 'the other members cannot connect to that address until the certificate names it',
+    });
   return openPeers({
     ...options,
     listenTls: { ...latest().incoming, latest: () => latest().incoming },

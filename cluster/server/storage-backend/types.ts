@@ -1,12 +1,12 @@
 // Types shared by the embedded and external storage backends.
 import type { Leadership } from '../../../controllers/framework/leader-election.js';
 import type { ReloadDeps } from '../file-watcher.js';
+import type { ServerJoinTarget } from '../certs/join-credentials.js';
 import type { Log } from '../logger.js';
 import type { ServerHost } from '../server-host.js';
 import type { Clock } from '../../../runtime/time/clock.js';
 import type {
   ClusterEvent,
-  JoinTarget,
   KeyValueStore,
   Member,
   FaultInjector,
@@ -76,7 +76,7 @@ export interface OpenStoreDeps extends Pick<ReloadDeps, 'certificateSources'> {
   readonly trace: Tracer;
   readonly faultInjector?: FaultInjector | undefined;
   readonly memory?: Memory;
-  readonly join?: JoinTarget | undefined;
+  readonly join?: ServerJoinTarget | undefined;
   readonly sharedSettings?: SharedSettings | undefined;
   readonly initialRevision?: number | undefined;
   /** Receives Raft and membership events. */

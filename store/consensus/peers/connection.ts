@@ -24,6 +24,10 @@ export interface PeerTls extends TlsRules {
   readonly ca?: Buffer;
   /** Skips verification for etcd's --peer-auto-tls, whose self-signed certificates only encrypt. */
   readonly insecureSkipVerify?: boolean;
+  /** The name that each peer's certificate must have, in place of the host of its URL. */
+  readonly serverName?: string;
+  /** What the operator should do about a peer whose certificate is from another CA. */
+  readonly otherCaAdvice?: string;
   /** Returns the settings for a new connection, if the certificates can be renewed. */
   readonly latest?: () => PeerTls;
 }
@@ -80,7 +84,7 @@ export class Connection {
       maxSessionMemory: sessionMemoryMb,
       createConnection: () =>
         openSocket(url, tls?.latest?.() ?? tls).on('error', (error) => {
-          this.#failure ??= describeSocketError(error);
+          this.#failure ??= describeSocketError(error, tls);
         }),
     });
     // Errors are reported through the calls, which fail when the connection closes.
@@ -178,8 +182,16 @@ export class Connection {
   }
 }
 
+const otherCaCodes = /SELF_SIGNED|^UNABLE_TO_|^CERT_SIGNATURE_FAILURE$/;
+
 /** OpenSSL's messages span lines and name its source files, so only their reason is kept. */
-function describeSocketError(error: NodeJS.ErrnoException): string {
+function describeSocketError(error: NodeJS.ErrnoException, tls: PeerTls | undefined): string {
+  if (tls?.otherCaAdvice !== undefined && error.code === 'DEPTH_ZERO_SELF_SIGNED_CERT')
+    return 'its certificate is self-signed. If it runs an older release with --peer-auto-tls, upgrade it too';
+  if (tls?.otherCaAdvice !== undefined && otherCaCodes.test(error.code ?? ''))
+    return `its certificate is from another CA. ${tls.otherCaAdvice}`;
+  if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER')
+    return 'it does not use TLS. Until all members do, each needs both an http and an https peer URL';
   const reason = /SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1];
   if (reason !== undefined) return `TLS handshake failed: ${reason}`;
   // The error for a host name with several addresses has only a code.
@@ -194,6 +206,7 @@ function openSocket(url: string, tls: Partial<PeerTls> = {}): Socket {
   return connectTls({
     ...endpoint,
     ...('host' in endpoint && { servername: serverNameOf(endpoint.host) }),
+    ...(tls.serverName !== undefined && { servername: tls.serverName }),
     ALPNProtocols: ['h2'],
     ...clientTlsOptions(tls),
     rejectUnauthorized: insecureSkipVerify !== true,

@@ -13,6 +13,7 @@ import {
   type StatusObject,
 } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
+import type { Socket } from 'node:net';
 import { StoreError } from '../../errors.js';
 import { historiesConflict } from '../../state/history-id.js';
 import {
@@ -59,7 +60,8 @@ export interface PeerListenerDeps extends KnownMembers {
 export function listen(
   server: Server,
   urls: readonly string[],
-  options: Pick<ListenOptions, 'tls' | 'rejected'>,
+  options: Pick<ListenOptions, 'tls' | 'rejected' | 'onHandshakeFailed'>,
+  admit: (socket: Socket) => boolean,
 ): Promise<Listeners> {
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   for (const http2Server of http2ServersOf(server)) ignoreAbortedStreams(http2Server);
@@ -68,7 +70,8 @@ export function listen(
     protocols: ['h2'],
     usesReserve: true,
     serve: (socket) => {
-      injector.injectConnection(socket);
+      if (admit(socket)) injector.injectConnection(socket);
+      else socket.destroy();
     },
   });
 }

@@ -18,6 +18,7 @@ import type {
   Transport,
   TransportHandlers,
 } from '../transport.js';
+import { ClearTextPolicy } from './clear-text-policy.js';
 import { buildServer, listen } from './listener.js';
 import { Connection, type PeerTls } from './connection.js';
 import { PeerLink } from './peer-link.js';
@@ -35,6 +36,11 @@ export interface PeersOptions {
   readonly listenTls?: ListenerTls;
   /** The client certificate and CA bundle for connections to HTTPS peers. */
   readonly tls?: PeerTls;
+  /**
+   * Replaces `listenTls` and `tls`. It is called once, when they are first needed, because a member
+   * can issue its certificate only after it has locked its data directory or reached its cluster.
+   */
+  readonly loadTls?: () => Promise<PeersTls>;
   /** Called with the remote address and the reason when a TLS client is rejected. */
   readonly rejected?: (from: string, reason: string) => void;
   readonly clock: Clock;
@@ -44,12 +50,17 @@ export interface PeersOptions {
   readonly electionMs?: number;
 }
 
+export type PeersTls = Pick<PeersOptions, 'listenTls' | 'tls'>;
+
 /** Limits the number of members whose advertised URLs are cached. */
 const maxAdvertisedPeers = 64;
 
 export class Peers implements Transport {
   readonly checksHistory = true;
   readonly #options: PeersOptions;
+  readonly #clearText: ClearTextPolicy;
+  #tls: PeersTls;
+  #loadingTls: Promise<PeersTls> | undefined;
   readonly #links = new Map<MemberId, PeerLink>();
   /** Links to removed or moved members that are still waiting for responses. */
   readonly #retired = new Set<PeerLink>();
@@ -70,6 +81,8 @@ export class Peers implements Transport {
 
   constructor(options: PeersOptions) {
     this.#options = options;
+    this.#tls = options;
+    this.#clearText = new ClearTextPolicy(options.listenUrls, options.clock, this.#electionMs);
   }
 
   /** The listen URLs, with port 0 replaced by the bound port. */
@@ -81,7 +94,6 @@ export class Peers implements Transport {
     this.#self = self;
     this.#handlers = handlers;
     if (this.#server) return;
-    const { listenUrls, listenTls: tls, rejected } = this.#options;
     const server = buildServer({
       self,
       handlers: () => this.#handlers ?? handlers,
@@ -93,15 +105,13 @@ export class Peers implements Transport {
       },
     });
     this.#server = server;
-    this.#opening = listen(server, listenUrls, {
-      ...(tls && { tls }),
-      ...(rejected && { rejected }),
-    });
+    this.#opening = this.#listen(server);
     this.#listening = await this.#opening;
   }
 
   setPeers(peers: readonly Peer[], removed: readonly MemberId[]): void {
     this.#peers = peers;
+    this.#clearText.setPeers(peers);
     this.#removed = new Set(removed);
     this.#started = new Set(peers.filter((peer) => peer.isStarted).map(({ id }) => id));
     for (const id of removed) this.#advertisedUrls.delete(id);
@@ -147,11 +157,11 @@ export class Peers implements Transport {
   }
 
   async requestUrl(url: string, request: PeerRequest, timeoutMs: number): Promise<PeerReply> {
-    const { tls, clock } = this.#options;
+    await this.#loadTls();
     const connection = new Connection({
-      url,
-      tls,
-      clock,
+      url: this.#clearText.toDialUrl(url),
+      tls: this.#tls.tls,
+      clock: this.#options.clock,
       electionMs: this.#electionMs,
     });
     try {
@@ -183,6 +193,27 @@ export class Peers implements Transport {
     return this.#options.electionMs ?? defaultElectionMs;
   }
 
+  async #loadTls(): Promise<void> {
+    const { loadTls } = this.#options;
+    if (loadTls) this.#tls = await (this.#loadingTls ??= loadTls());
+  }
+
+  async #listen(server: Server): Promise<Listeners> {
+    await this.#loadTls();
+    const { listenUrls, rejected } = this.#options;
+    const { listenTls, tls } = this.#tls;
+    const onHandshakeFailed = (serverName: string): void => {
+      if (serverName === tls?.serverName && !this.#isStopped)
+        this.#handlers?.foreignCaller?.({ urls: [], hasLeader: false, isUnverified: true });
+    };
+    const options = {
+      ...(listenTls && { tls: listenTls }),
+      ...(rejected && { rejected }),
+      ...(tls?.serverName !== undefined && { onHandshakeFailed }),
+    };
+    return listen(server, listenUrls, options, (socket) => this.#clearText.admit(socket));
+  }
+
   #onPeerConnected(member: MemberId, urls: readonly string[]): void {
     const hasCapacity =
       this.#advertisedUrls.has(member) || this.#advertisedUrls.size < maxAdvertisedPeers;
@@ -198,7 +229,8 @@ export class Peers implements Transport {
   #reconcileLinks(): void {
     const desired = new Map(this.#peers.map((peer) => [peer.id, peer.urls]));
     for (const [id, advertised] of this.#advertisedUrls)
-      desired.set(id, [...new Set([...(desired.get(id) ?? []), ...advertised])]);
+      desired.set(id, [...(desired.get(id) ?? []), ...advertised]);
+    for (const [id, urls] of desired) desired.set(id, this.#clearText.toDialUrls(urls));
     for (const [id, link] of this.#links) {
       if (sameUrls(desired.get(id), link.urls)) continue;
       this.#links.delete(id);
@@ -212,14 +244,13 @@ export class Peers implements Transport {
   #createLink(to: MemberId, urls: readonly string[]): PeerLink {
     const self = this.#self;
     if (!self) throw new Error('peers are set after start');
-    const { tls, clock } = this.#options;
     return new PeerLink({
       self,
       to,
       urls,
       ownUrls: this.#options.advertiseUrls ?? this.urls,
-      tls,
-      clock,
+      tls: this.#tls.tls,
+      clock: this.#options.clock,
       electionMs: this.#electionMs,
       unreachable: (reason) => {
         if (!this.#isStopped) this.#handlers?.unreachable(to, reason);

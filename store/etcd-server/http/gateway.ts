@@ -65,7 +65,11 @@ export class Gateway {
     if (path !== '/v3' && !path.startsWith('/v3/')) return false;
     const method = Object.hasOwn(gatewayPaths, path) ? gatewayPaths[path] : undefined;
     const handler = method && this.#handlers.get(`/${method}`);
-    if (!handler) {
+    if (request.headers.origin !== undefined) {
+      // Any web page can send a POST to a loopback address, and a browser always adds this header.
+      const message = 'requests with an Origin header are refused';
+      sendGatewayError(response, { code: statusCode.permissionDenied, http: 403, message });
+    } else if (!handler) {
       sendGatewayError(response, { code: statusCode.notFound, http: 404, message: 'Not Found' });
     } else if (request.method !== 'POST') {
       response.setHeader('Allow', 'POST');

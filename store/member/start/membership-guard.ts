@@ -28,6 +28,7 @@ export class MembershipGuard {
   readonly #readInstanceId: () => string;
   #nextWarningMs = -Infinity;
   #hasRefused = false;
+  #isStarting = true;
 
   constructor(deps: BaseMemberDeps, readInstanceId: () => string) {
     this.#deps = deps;
@@ -63,6 +64,8 @@ export class MembershipGuard {
   readonly onForeignCaller = (caller: ForeignCaller): void => {
     const { options, replica } = this.#deps;
     if (!options.stopsForForeignCallers || replica.membership.voters.length > 1) return;
+    // A client without credentials must not be able to stop a server that is serving.
+    if (caller.isUnverified && !this.#isStarting) return;
     const decision = decideOnCaller(toStartFlags(options), this.#describe(), caller);
     if (decision.type === 'refuse') this.#refuse(decision.reason);
   };
@@ -75,6 +78,7 @@ export class MembershipGuard {
     const { options, clock } = this.#deps;
     if (options.stopsForForeignCallers && isAlone(this.#describe()))
       await sleep(clock, callerWaitMs, signal);
+    this.#isStarting = false;
     if (this.#hasRefused) throw new StoreError('stopped');
   }
 
@@ -100,7 +104,7 @@ export class MembershipGuard {
       options.onNotice?.('this member could not return through --join if it lost its disk', {
         reason: decision.warning,
         advice:
-          'if this member is in the right cluster, give it the kubeconfig of one of its peers',
+          'if this member is in the right cluster, give it a new token or the kubeconfig of one of its peers',
       });
   }
 

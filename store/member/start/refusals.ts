@@ -38,8 +38,8 @@ function chooseCluster(
 
 export const refusals = {
   cannotJoin: (reason: string): string =>
-    `cannot join through ${reason} (--join needs an administrator's kubeconfig of a running member. ` +
-    'If that member has been replaced, copy the file again)',
+    `cannot join through ${reason} (--join needs a new token from "frontdesk member token", ` +
+    "or an administrator's kubeconfig of a running member. If that member has been replaced, copy the file again)",
 
   databaseWithoutWal: (flags: StartFlags): string =>
     'cannot join: the data directory has a database but no write-ahead log. ' +
@@ -58,7 +58,7 @@ export const refusals = {
     disk: StoredMember,
     { urls }: ForeignCaller,
   ): string =>
-    `this server is a cluster of its own, but the member at ${urls.join() || 'an unknown URL'} ` +
+    `this server is a cluster of its own, but ${urls.length > 0 ? `the member at ${urls.join()}` : 'another member'} ` +
     'expects a member of its cluster at this peer URL. ' +
     `If this server is that member, check --data-dir, which is ${pathOf(flags)}. ` +
     chooseCluster(flags, disk, 'or choose other --listen-peer-urls'),
@@ -78,5 +78,6 @@ export const refusals = {
 
   peerFlagsAreMissing: ({ name, peerUrls }: MemberInfo): string =>
     'this cluster member cannot become ready without its peer flags. ' +
-    `Start it with --name=${name} --listen-peer-urls=${peerUrls.join()}`,
+    `Start it with --name=${name} --listen-peer-urls=${peerUrls.join()}` +
+    (peerUrls.some((url) => /^https:.*:2380$/.test(url)) ? ', or with its --cluster-address' : ''),
 };

@@ -19,7 +19,7 @@ import {
 import { addSelfAsLearner, listPeers, type JoinDeps } from '../join.js';
 import type { MemberStorage } from '../member-storage.js';
 import type { MemberSettings } from '../options.js';
-import { sameUrls } from '../peer-urls.js';
+import { sameAddresses, sameUrls } from '../peer-urls.js';
 import { probePeerUrl } from '../probe-peer-url.js';
 import { decideStart } from './decide-start.js';
 import {
@@ -95,6 +95,10 @@ async function startWithWal(deps: StartDeps): Promise<StartedReplica> {
       // The member joined, but stopped before it received its first snapshot.
       if (replica.membership.voters.length === 0)
         replica.setSeedMembers(await fetchSeedMembers(deps, target));
+      // If the others have moved too, only --initial-cluster says where they are.
+      const hasMoved = disk.self && !sameAddresses(disk.self.peerUrls, options.peerUrls);
+      if (hasMoved && options.updatesPeerUrls && options.initialCluster)
+        replica.setUrlHints(options.initialCluster);
       return { replica, target };
     }
   } catch (error) {

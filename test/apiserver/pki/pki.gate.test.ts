@@ -25,6 +25,17 @@ describe('the certificates of a data dir', () => {
     expect(second).toEqual(first);
   });
 
+  it('lose a name that is no longer asked for', async () => {
+    const options = { directory, persists: true, nowMs };
+    const first = await openPki({ ...options, hosts: [...hosts, '*.example.com', 'fd00::1'] });
+    const same = await openPki({ ...options, hosts: [...hosts, '*.example.com', 'fd00::1'] });
+    expect(same).toEqual(first);
+    const { serving } = await openPki({ ...options, hosts });
+    expect(new X509Certificate(serving.certificate).subjectAltName).toBe(
+      'DNS:localhost, IP Address:127.0.0.1',
+    );
+  });
+
   it.each([
     ['apiserver.key', 'secret', () => 50],
     ['ca.key', 'secret', () => 50],

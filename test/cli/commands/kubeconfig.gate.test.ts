@@ -52,7 +52,7 @@ describe('frontdesk kubeconfig', () => {
     await writeFile(certificate, `${pem('PRIVATE KEY')}${pem('CERTIFICATE')}`);
     const url = 'https://desk.example.com';
     expect(await generate(`--client-certificate=${certificate}`, `--server=${url}`)).toEqual({
-      cluster: { ...cluster, server: url },
+      cluster: { ...cluster, server: url, 'tls-server-name': 'kubernetes' },
       user: { 'client-certificate-data': Buffer.from(pem('CERTIFICATE')).toString('base64') },
       namespace: 'default',
     });

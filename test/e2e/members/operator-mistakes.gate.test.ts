@@ -5,6 +5,10 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { createJoinToken } from '../../../cluster/server/certs/join-token.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
+import { dayMs } from '../../../runtime/time/time-units.js';
+import { createClusterCa } from '../../support/certificates/cluster-ca.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { runCommand } from '../../support/servers/server-process.js';
 import { JoinedCluster } from './joined-cluster.js';
@@ -22,25 +26,34 @@ const refusals = {
   call: 'expects a member of its cluster at this peer URL',
   root: 'Start this member with --etcd-prefix=/registry',
   set: 'cannot join: member a has different settings',
+  dir: 'cannot join: the data of member c is in ',
+  bad: 'the server does not accept it',
+  old: ': it expired at ',
+  other: "that server does not have the token's CA",
 };
 
 /** These need a running store, whose log then has an election and the member's name. */
 const laterRefusals = ['call', 'root'];
 
 // A cell is a key of `refusals`, or `serves`. With `apart`, neither a flag nor the address relates
-// the server to the cluster, so it is a server of its own.
-const directories = ['own', 'empty', "b's", 'restored', "a single server's"];
+// the server to the cluster, so it is a server of its own. `empty` is a wrong directory beside c's
+// own, and `lost` is one that replaces it. A row skips a directory with `-`.
+const directories = ['own', 'lost', "b's", 'restored', "a single server's", 'empty'];
 const table = [
-  ['the usual flags', [], 'serves serves copy own own'],
+  ['the usual flags', [], 'serves serves copy own own dir'],
   ['no --join', ['-join'], 'serves call copy call call'],
   ['no --name', ['-name'], 'serves url copy own own'],
   ["b's --name", ['--name=b'], 'name url runs own own'],
   ['no peer flags', ['-join', '-listen-peer-urls'], 'peer apart name apart apart'],
-  ['a new address', ['ADDRESS'], 'serves serves copy own own'],
+  ['a new address', ['ADDRESS'], 'serves serves copy own own dir'],
   ['a new name and address', ['--name=d', 'ADDRESS'], 'copy serves copy own own'],
   ['the same, and no --join', ['--name=d', 'ADDRESS', '-join'], 'copy apart copy apart apart'],
   ['another --etcd-prefix', ['--etcd-prefix=/other'], 'root set copy own own'],
   ['no encryption', ['-encryption-provider-config'], 'serves set copy own own'],
+  ['a token', ['TOKEN'], '- serves - own own dir'],
+  ['an altered token', ['ALTERED'], '- bad'],
+  ['an expired token', ['EXPIRED'], 'serves old'],
+  ["another cluster's token", ['FOREIGN'], 'serves other'],
 ];
 const rows = directories.flatMap((directory, column) =>
   table.map(([title, flags, cells]) => ({
@@ -53,7 +66,7 @@ const rows = directories.flatMap((directory, column) =>
 
 const cluster = new JoinedCluster();
 const pathOf = (name) => join(cluster.root, name);
-let a, b, c, newAddress;
+let a, b, c, newAddress, placeholders;
 let writes = 0;
 
 beforeAll(async () => {
@@ -63,6 +76,18 @@ beforeAll(async () => {
   c = await cluster.start('c', encryption);
   const [port] = await freePorts(1);
   newAddress = `--listen-peer-urls=http://127.0.0.1:${port}`;
+  const token = (await a.run('member', 'token')).stdout.trim();
+  const [certificate, key] = ['crt', 'key'].map((type) =>
+    fs.readFileSync(join(a.dataDir, `pki/ca.${type}`), 'utf8'),
+  );
+  const address = `127.0.0.1:${a.apiPort}`;
+  placeholders = {
+    ADDRESS: newAddress,
+    TOKEN: `--join=${token}`,
+    ALTERED: `--join=${token.replace(/[^.]+$/, 'a'.repeat(43))}`,
+    EXPIRED: `--join=${createJoinToken({ certificate, key }, address, systemTimeMs() - dayMs)}`,
+    FOREIGN: `--join=${createJoinToken(createClusterCa(), address, systemTimeMs())}`,
+  };
   await a.api('POST', secrets, { metadata: { name: 'old' } });
   await a.run('snapshot', 'save', pathOf('backup.db'));
   await runCommand([
@@ -85,11 +110,12 @@ function prepare(directory) {
   if (directory === 'own') return c.dataDir;
   const path = pathOf('mistake');
   fs.rmSync(path, { recursive: true, force: true });
-  if (directory !== 'empty') fs.cpSync(pathOf(directory), path, { recursive: true });
+  if (directory === 'lost') fs.renameSync(c.dataDir, pathOf('lost disk'));
+  else if (directory !== 'empty') fs.cpSync(pathOf(directory), path, { recursive: true });
   return path;
 }
 
-const resolve = (flags) => flags.map((flag) => (flag === 'ADDRESS' ? newAddress : flag));
+const resolve = (flags) => flags.map((flag) => placeholders[flag] ?? flag);
 
 function hashData(dataDir) {
   const hash = createHash('sha256');
@@ -122,6 +148,7 @@ async function expectOneCluster(dataDir) {
 
 /** Leaves a and b running, and c stopped on its own directory under its usual name and address. */
 async function restoreCluster(membersBefore) {
+  if (fs.existsSync(pathOf('lost disk'))) fs.renameSync(pathOf('lost disk'), c.dataDir);
   const added = (await listMembers()).filter(({ id }) => !membersBefore.some((it) => it.id === id));
   for (const { id } of added) await a.api('DELETE', `/store/v1/members?name=${id}`);
   await c.stop('SIGTERM');
@@ -133,7 +160,7 @@ async function restoreCluster(membersBefore) {
 }
 
 describe.each(directories)('on the directory: %s', (kind) => {
-  it.each(rows.filter(({ directory }) => directory === kind))(
+  it.each(rows.filter(({ directory, outcome = '-' }) => directory === kind && outcome !== '-'))(
     'a start with $title: $outcome',
     async ({ flags, outcome }) => {
       const members = await listMembers();
@@ -146,6 +173,9 @@ describe.each(directories)('on the directory: %s', (kind) => {
         expect(isReady).toBe(!(outcome in refusals));
         if (!isReady) expect(await c.exits()).toBe(1);
         if (!isReady && !laterRefusals.includes(outcome)) expect(hashData(dataDir)).toBe(data);
+        if (!isReady && ['lost', 'empty'].includes(kind) && !laterRefusals.includes(outcome))
+          expect(fs.existsSync(join(dataDir, 'pki'))).toBe(false);
+        expect(c.output).not.toContain('fdjoin1');
         if (outcome === 'serves') await expectOneCluster(dataDir);
         else expect(await listMembers()).toEqual(members);
       } finally {

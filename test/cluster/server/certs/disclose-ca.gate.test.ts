@@ -12,6 +12,8 @@ import { generateRecoveryKey, unsealKeys } from '../../../../apiserver/pki/recov
 import { openBbolt } from '../../../../store/backup/bbolt-reader.js';
 import { openBytes } from '../../../../store/backup/byte-source.js';
 import { readSealedKeys } from '../../../../store/backup/sealed-keys.js';
+import { TokenCredentials } from '../../../../cli/client/token-credentials.js';
+import { parseJoinToken } from '../../../../cluster/server/certs/join-token.js';
 import { systemTimeMs } from '../../../../runtime/time/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { itNeeding } from '../../../support/needing.js';
@@ -86,9 +88,34 @@ it('only a certificate in system:masters from the same CA receives its key', asy
     expect([caller, code, text.includes('PRIVATE KEY')]).toEqual([caller, 403, false]);
     const keyResponse = await server.request(recoveryKeyPath, { ...options, method: 'POST' });
     expect([caller, keyResponse.code]).toEqual([caller, 403]);
+    const creation = await server.request('/store/v1/tokens', { ...options, method: 'POST' });
+    expect([caller, creation.code]).toEqual([caller, 403]);
   }
   expect((await server.request(path, { asAdmin: false })).code).toBe(403);
   expect((await server.request(path)).json).toEqual(ownCa);
+});
+
+it('a join token obtains the CA and nothing else, also with a supplied serving certificate', async () => {
+  const serving = createServerCertificate(ownCa, caCommonName, 'server', ['127.0.0.1'], period);
+  const server = await start(
+    ownCa,
+    { 'tls.crt': serving.certificate + ownCa.certificate, 'tls.key': serving.key },
+    await peerFlag(),
+    '--tls-cert-file=tls.crt',
+    '--tls-private-key-file=tls.key',
+    '--anonymous-auth=false',
+  );
+  const { token } = (await server.request('/store/v1/tokens', { method: 'POST' })).json;
+  const credentials = new TokenCredentials(
+    parseJoinToken(token),
+    'new',
+    new AbortController().signal,
+  );
+  expect(await credentials.requestCa()).toEqual(ownCa);
+  const bearer = { asAdmin: false, headers: { Authorization: `Bearer ${token}` } };
+  for (const other of ['/api/v1/secrets', '/store/v1/snapshot', '/store/v1/members'])
+    expect([other, (await server.request(other, bearer)).code]).toEqual([other, 401]);
+  expect((await server.request('/store/v1/tokens', { ...bearer, method: 'POST' })).code).toBe(401);
 });
 
 itNeeding('openssl', spawnSync('openssl', ['version']).status === 0)(
@@ -121,6 +148,6 @@ it('a server that no member can join does not send its CA', async () => {
   const server = await start(ownCa, {});
   expect((await server.request(path)).json).toMatchObject({
     code: 403,
-    message: 'a server without --listen-peer-urls does not send its CA',
+    message: 'a server without --cluster-address or --listen-peer-urls does not send its CA',
   });
 });

@@ -3,6 +3,7 @@ import { expect, it } from '@jest/globals';
 import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.js';
 import { formatKubeconfig } from '../../../../apiserver/pki/kubeconfig.js';
 import { caCommonName, saveReceivedCa, validity } from '../../../../apiserver/pki/pki.js';
+import { certificateExpirationMetric } from '../../../../cluster/server/certs/expiration-metric.js';
 import { createExpiryCheck, receiveCa } from '../../../../cluster/server/certs/join-credentials.js';
 import { dayMs } from '../../../../runtime/time/time-units.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
@@ -39,6 +40,24 @@ it('the expiry check warns once a day from 30 days before, until the file is rep
     [2, expiry],
     [3, expiry],
   ]);
+});
+
+it('the expiry of the --join kubeconfig is exported as a metric', async () => {
+  useFiles({ kubeconfig: kubeconfigFor(365) });
+  const certificate = await createExpiryCheck('kubeconfig', new SteppedClock(startMs), () => {})();
+  const family = certificateExpirationMetric(
+    {
+      credentials: { clientAuthorities: [], proxyAuthorities: [] },
+      join: { clientCertificate: () => certificate },
+    },
+    { authority: ca.certificate, serving: ca, admin: ca },
+  );
+  expect(family.lines).toContainEqual(
+    expect.objectContaining({
+      labels: { certificate: 'join' },
+      value: (startMs + 365 * dayMs) / 1000,
+    }),
+  );
 });
 
 it('the expiry check ignores a kubeconfig that is missing or has a token', async () => {

@@ -144,3 +144,13 @@ it('the first scrape reports the delay of the event loop since the start', async
     await fresh.close();
   }
 });
+
+it('the gateway refuses a request with an Origin header, and writes nothing', async () => {
+  const body = JSON.stringify({ key: btoa('from a web page') });
+  const post = (path, headers) => fetch(`${running.url}${path}`, { method: 'POST', headers, body });
+  for (const path of ['/v3/kv/put', '/v3beta/kv/put'])
+    for (const origin of ['https://other.example', 'null'])
+      expect((await post(path, { origin })).status).toBe(403);
+  const range = await post('/v3/kv/range', {});
+  expect(Object.keys(await range.json())).toEqual(['header']);
+});

@@ -139,3 +139,15 @@ it('a member with peers warns of a target that stays down, and then asks only ho
   await run.clock.settle(2_000);
   expect(run.questions).toBe(2);
 });
+
+it('a caller without a valid certificate can stop a member only before it is ready', async () => {
+  const unverified = { urls: [], hasLeader: false, isUnverified: true };
+  const starting = startGuard('alone', 'none', { join: undefined });
+  starting.guard.onForeignCaller(unverified);
+  expect(starting.failures).toEqual([expect.stringContaining('another member expects a member')]);
+
+  const { guard, clock, stopping, failures } = startGuard('alone', 'none', { join: undefined });
+  await Promise.all([guard.waitForCallers(stopping.signal), clock.settle(250)]);
+  guard.onForeignCaller(unverified);
+  expect(failures).toEqual([]);
+});

@@ -1,0 +1,117 @@
+import fs from 'node:fs';
+import { expect, it } from '@jest/globals';
+import { issueMemberCertificate } from '../../../../apiserver/pki/member-certificate.js';
+import { loadMemberTls } from '../../../../cluster/server/certs/member-tls.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
+import { idleHandlers } from '../../../../store/consensus/idle-handlers.js';
+import { openPeers } from '../../../../store/index.js';
+import { createClusterCa, issueNonMembers } from '../../../support/certificates/cluster-ca.js';
+import { onTestFinished } from '../../../support/cleanup.js';
+import { freePorts } from '../../../support/network/free-ports.js';
+import { until } from '../../../support/until.js';
+import { useFiles } from '../../../support/use-files.js';
+
+const ca = createClusterCa();
+const nonMembers = issueNonMembers(ca);
+const member = await loadMemberTls('unused', ca);
+const reply = { type: 'members', clusterId: 1n, members: [] };
+const asPem = ({ certificate, key }) => ({ cert: Buffer.from(certificate), key: Buffer.from(key) });
+
+async function listen(tls, { schemes = ['https'], ...handlers } = {}) {
+  const [port] = await freePorts(1);
+  const listenUrls = schemes.map((scheme) => `${scheme}://127.0.0.1:${port}`);
+  const loadTls = () => Promise.resolve(tls);
+  const peers = await openPeers({ listenUrls, loadTls, clock: systemClock });
+  onTestFinished(() => peers.stop());
+  await peers.start(
+    { clusterId: 1n, memberId: 1n },
+    { ...idleHandlers, handleRequest: () => Promise.resolve(reply), ...handlers },
+  );
+  return { peers, url: listenUrls.at(-1), clearUrl: `http://127.0.0.1:${port}` };
+}
+
+/** Resolves to `answered`, or to the reason of the failure. */
+async function ask(url, tls) {
+  const peers = await openPeers({ listenUrls: [], tls, clock: systemClock });
+  return peers.requestUrl(url, { type: 'members' }, 10_000).then(
+    () => 'answered',
+    ({ cause }) => cause.message,
+  );
+}
+
+it('the peer port admits only a member of the same CA', async () => {
+  const { url, clearUrl } = await listen(member);
+  expect(await ask(url, member.tls)).toBe('answered');
+  expect(await ask(clearUrl, undefined)).not.toBe('answered');
+  expect(await ask(url, { ...member.tls, cert: undefined, key: undefined })).not.toBe('answered');
+  const others = { ...nonMembers, foreign: await issueMemberCertificate(createClusterCa()) };
+  for (const [name, pair] of Object.entries(others))
+    expect([name, await ask(url, { ...member.tls, ...asPem(pair) })]).not.toEqual([
+      name,
+      'answered',
+    ]);
+});
+
+it.each(['kubeletServing', 'usagesOnly'])(
+  'a member does not talk to a server with the certificate %s',
+  async (name) => {
+    const { url } = await listen({
+      listenTls: { ...asPem(nonMembers[name]), clientCertAuth: false },
+    });
+    expect(await ask(url, member.tls)).toBe(
+      "its certificate is from the cluster's CA, but is not a member's",
+    );
+  },
+);
+
+it('a member of another CA is told how to share one, and is reported as unverified', async () => {
+  const callers = [];
+  const other = await loadMemberTls('unused', createClusterCa());
+  const { url } = await listen(other, { foreignCaller: (caller) => callers.push(caller) });
+  // This client does not claim to be a member.
+  await ask(url, { ...member.tls, serverName: undefined });
+  expect(await ask(url, member.tls)).toContain('copy pki/ca.crt and pki/ca.key');
+  await until(() => callers.length > 0);
+  expect(callers).toEqual([{ urls: [], hasLeader: false, isUnverified: true }]);
+});
+
+it('a member on http and https accepts clear text only until each peer has an https URL', async () => {
+  const { peers, url, clearUrl } = await listen(member, { schemes: ['http', 'https'] });
+  const [port] = await freePorts(1);
+  const urls = [`http://127.0.0.1:${port}`, `https://127.0.0.1:${port}`];
+  peers.setPeers(
+    [
+      { id: 2n, urls },
+      { id: 3n, urls: urls.slice(0, 1) },
+    ],
+    [],
+  );
+  expect([await ask(clearUrl), await ask(url, member.tls)]).toEqual(['answered', 'answered']);
+  peers.setPeers(
+    [
+      { id: 2n, urls },
+      { id: 3n, urls },
+    ],
+    [],
+  );
+  expect(await ask(clearUrl)).not.toBe('answered');
+  expect(await ask(url, member.tls)).toBe('answered');
+});
+
+it('a member on https alone dials an http URL with TLS', async () => {
+  const { peers } = await listen(member);
+  const secure = await listen(member);
+  expect(await peers.requestUrl(secure.clearUrl, { type: 'members' }, 10_000)).toEqual(reply);
+  const clear = await listen({}, { schemes: ['http'] });
+  await expect(peers.requestUrl(clear.url, { type: 'members' }, 10_000)).rejects.toMatchObject({
+    cause: { message: expect.stringContaining('it does not use TLS') },
+  });
+});
+
+it('a member that is joining writes no key, and any other uses the CA of its directory', async () => {
+  useFiles({});
+  await loadMemberTls('.', ca);
+  expect(fs.existsSync('pki')).toBe(false);
+  const { tls } = await loadMemberTls('.', undefined);
+  expect(String(tls.ca)).toBe(fs.readFileSync('pki/ca.crt', 'utf8'));
+});

@@ -1,0 +1,382 @@
+// Three machines behind HAProxy, with the commands of the manual.
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, it } from '@jest/globals';
+import { createPeerCertificate } from '../../../apiserver/pki/certificates.js';
+import { issueMemberCertificate } from '../../../apiserver/pki/member-certificate.js';
+import { caCommonName, saveReceivedCa, validity } from '../../../apiserver/pki/pki.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
+import { sectionCommands } from '../../docs/run-procedure.js';
+import { lastRelease } from '../../release/releases.js';
+import { createClusterCa, issueNonMembers } from '../../support/certificates/cluster-ca.js';
+import { itNeeding } from '../../support/needing.js';
+import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
+import { until } from '../../support/until.js';
+import { balancerAddress, capture, createMachines, describeWithMachines } from './machines.js';
+
+const timeoutMs = 600_000;
+const password = 'made-up-password';
+const balancerUrl = `https://${balancerAddress}:6443`;
+const read = (path) => fs.readFileSync(path, 'utf8');
+const readCa = (machine) => ({
+  certificate: read(machine.pathOf('pki/ca.crt')),
+  key: read(machine.pathOf('pki/ca.key')),
+});
+const listMembers = async (machine) =>
+  JSON.parse(await machine.frontdesk('member', 'list', '-o', 'json')).members;
+const listPeerUrls = async (machine) =>
+  (await listMembers(machine)).flatMap(({ peerUrls }) => peerUrls);
+const killAll = (machines) => Promise.all(machines.map(({ server }) => server.stop('SIGKILL')));
+
+async function startBalancer(hub, [a]) {
+  const [commands] = sectionCommands('docs/guides/run-on-etcd.md', 'Add the load balancer');
+  const config = /<<EOF\n([^]*?)EOF/
+    .exec(commands)[1]
+    .replace('127.0.0.10', balancerAddress)
+    .replaceAll('127.0.0.1', '10.1.0.');
+  fs.writeFileSync(join(hub.directory, 'haproxy.cfg'), config);
+  fs.copyFileSync(a.pathOf('pki/ca.crt'), join(hub.directory, 'ca.crt'));
+  hub.spawn('haproxy', '-db', '-f', 'haproxy.cfg');
+  await until(() => hub.shell('ss -ltn').includes(':6443'));
+}
+
+function startWriter(hub, [a]) {
+  const script = fileURLToPath(new URL('secret-writer.js', import.meta.url));
+  const job = hub.spawn(process.execPath, script, balancerUrl, a.pathOf('pki'), password);
+  return {
+    /** This also gives HAProxy the time to notice a member that has returned. */
+    writesMore() {
+      const { length } = job.output;
+      return until(() => job.output.length > length + 60, 60_000);
+    },
+    async finish() {
+      await job.stop();
+      return job.output.replace(/^\.+/, '').trim();
+    },
+  };
+}
+
+const noneFailed = JSON.stringify({ failures: [], lost: 0 });
+
+/** Resolves to whether a port sends anything to a client with this certificate, or in clear text. */
+async function isAdmitted(hub, address, port, pair) {
+  const script = `
+    const options = { ...JSON.parse(process.argv[1]), host: '${address}', port: ${port} };
+    const socket = (options.ALPNProtocols ? tls : net).connect(options);
+    socket.write('PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n');
+    // The fourth byte of a SETTINGS frame is 4, which tells it from a TLS alert.
+    socket.on('error', () => {}).once('data', (data) => { console.log(data[3] === 4); socket.destroy(); });`;
+  const options = pair
+    ? { cert: pair.certificate, key: pair.key, rejectUnauthorized: false, ALPNProtocols: ['h2'] }
+    : {};
+  return (await hub.run(process.execPath, '-e', script, JSON.stringify(options))) === 'true';
+}
+
+/** Returns a function that gives the flags of each machine, which all get again at later starts. */
+async function formCluster([a, ...others], ...common) {
+  const [commands] = sectionCommands('docs/guides/run-a-cluster.md', 'Run on several machines');
+  const [first, createToken, further] = commands.replace(/ +#.*/g, '').split('\n');
+  const flagsOf = (machine) => {
+    const command = machine === a ? first : further.replace('TOKEN', token);
+    const words = command.replace(/10\.1\.0\.\d/, machine.address).split(' ');
+    return [...words.slice(2), ...common];
+  };
+  await a.serve(flagsOf(a));
+  const token = await a.frontdesk(...createToken.split(' ').slice(1));
+  for (const machine of others) await machine.serve(flagsOf(machine));
+  return flagsOf;
+}
+
+let releaseDirectory, releaseMain;
+afterAll(() => {
+  if (releaseDirectory) fs.rmSync(releaseDirectory, { recursive: true });
+});
+
+/** Builds the last release at the first call, and returns its main module. */
+function buildRelease() {
+  if (releaseMain) return releaseMain;
+  const cwd = (releaseDirectory = fs.mkdtempSync(join(tmpdir(), 'frontdesk-release-')));
+  releaseMain = buildEarlier(lastRelease, cwd);
+  execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
+  return releaseMain;
+}
+
+/** Starts the last release with a kubeconfig for --join, as its manual says. */
+async function formOldCluster(hub, machines, peerFlagsOf) {
+  const main = buildRelease();
+  const [a] = machines;
+  const flagsOf = (machine, ...schemes) => [
+    `--name=${machine.name}`,
+    `--bind-address=${machine.address}`,
+    `--listen-peer-urls=${schemes.map((scheme) => `${scheme}://${machine.address}:2380`).join()}`,
+    '--shutdown-delay-duration=5s',
+    ...(peerFlagsOf?.(machine) ?? []),
+    ...(machine === a ? [] : [`--join=${a.pathOf('kubeconfig')}`]),
+  ];
+  for (const machine of machines)
+    await machine.serve(flagsOf(machine, peerFlagsOf ? 'https' : 'http'), main);
+  await startBalancer(hub, machines);
+  const writer = startWriter(hub, machines);
+  await writer.writesMore();
+  const restart = async (machine, flags, program) => {
+    await writer.writesMore();
+    await machine.server.stop();
+    await machine.serve(flags, program);
+  };
+  return { main, flagsOf, writer, restart };
+}
+
+describeWithMachines('a cluster on three machines', () => {
+  it(
+    'forms with a token, hides Secrets, and admits only members',
+    async () => {
+      const { hub, machines } = await createMachines();
+      const [a, b, c] = machines;
+      for (const machine of machines)
+        machine.env = {
+          FRONTDESK_LISTEN_CLIENT_URLS: `https://${machine.address}:2379`,
+          FRONTDESK_AUTO_TLS: 'true',
+        };
+      let flagsOf;
+      const packets = await capture(hub, async () => {
+        flagsOf = await formCluster(machines, `--tls-san=${balancerAddress}`);
+        await startBalancer(hub, machines);
+        const writer = startWriter(hub, machines);
+        await writer.writesMore();
+        expect(await writer.finish()).toBe(noneFailed);
+      });
+      expect(packets.includes('member.frontdesk.invalid')).toBe(true);
+      for (const text of [password, btoa(password), '/registry/', 'PRIVATE KEY', 'fdjoin1'])
+        expect([text, packets.includes(text)]).toEqual([text, false]);
+      expect((await listMembers(c)).map(({ name, state }) => `${name} ${state}`)).toEqual([
+        'a healthy',
+        'b healthy',
+        'c healthy',
+      ]);
+      fs.writeFileSync(
+        join(hub.directory, 'admin'),
+        read(a.pathOf('kubeconfig')).replace(a.address, balancerAddress),
+      );
+      expect(await hub.frontdesk('get', 'namespaces', '--kubeconfig=admin')).toContain('default');
+
+      const { user, kubelet } = issueNonMembers(readCa(a));
+      const member = await issueMemberCertificate(readCa(a));
+      for (const port of [2379, 2380]) {
+        const admitted = [];
+        for (const pair of [undefined, {}, user, kubelet, member])
+          admitted.push(await isAdmitted(hub, b.address, port, pair));
+        expect(admitted).toEqual([false, false, false, false, true]);
+      }
+
+      // The first member's command has no --join, so after a lost disk it must not start a new cluster.
+      await killAll([a]);
+      fs.rmSync(a.pathOf(''), { recursive: true });
+      await expect(a.serve(flagsOf(a))).rejects.toThrow(
+        'another member expects a member of its cluster',
+      );
+      await a.server.exit;
+      a.shell(/run "(.*?)" and start/.exec(a.server.output)[1]);
+      fs.writeFileSync(
+        join(a.directory, 'token'),
+        `\ufeff${await b.frontdesk('member', 'token')}\r\n`,
+        'utf16le',
+      );
+      await a.serve([...flagsOf(a), '--join=token']);
+      expect(readCa(a)).toEqual(readCa(b));
+    },
+    timeoutMs,
+  );
+
+  it(
+    'starts with the same commands 400 days later, and with new addresses',
+    async () => {
+      const { machines } = await createMachines();
+      const [a, b, c] = machines;
+      const flagsOf = await formCluster(machines);
+      await a.frontdesk('create', 'configmap', 'kept');
+      const preload = execFileSync('faketime', ['-f', '+0', 'printenv', 'LD_PRELOAD'], {
+        encoding: 'utf8',
+      });
+      const later = {
+        LD_PRELOAD: preload.trim(),
+        FAKETIME: '+400d',
+        FAKETIME_DONT_FAKE_MONOTONIC: '1',
+      };
+      await killAll(machines);
+      for (const machine of machines) machine.env = later;
+      await Promise.all(machines.map((machine) => machine.serve(flagsOf(machine))));
+      expect(await c.frontdesk('get', 'configmap', 'kept')).toContain('kept');
+
+      // The token has expired, which matters only without the disk.
+      await killAll([c]);
+      fs.renameSync(c.pathOf(''), join(c.directory, 'disk'));
+      await expect(c.serve(flagsOf(c))).rejects.toThrow('it expired at');
+      await c.server.exit;
+      fs.rmSync(c.pathOf(''), { recursive: true });
+      fs.renameSync(join(c.directory, 'disk'), c.pathOf(''));
+
+      await killAll([a, b]);
+      for (const machine of machines) machine.setAddress(machine.address.replace('.0.', '.7.'));
+      for (const machine of machines) machine.launch(flagsOf(machine));
+      await a.logs('--initial-cluster=a=https://10.1.7.1:2380,');
+      await killAll(machines);
+      const urls = machines.map(({ address }) => `https://${address}:2380`);
+      const hint = `--initial-cluster=a=${urls[0]},b=${urls[1]},c=${urls[2]}`;
+      await Promise.all(machines.map((machine) => machine.serve([...flagsOf(machine), hint])));
+      expect(await listPeerUrls(b)).toEqual(urls);
+      await killAll(machines);
+      await Promise.all(machines.map((machine) => machine.serve(flagsOf(machine))));
+      expect(await b.frontdesk('get', 'configmap', 'kept')).toContain('kept');
+    },
+    timeoutMs,
+  );
+
+  const itWithHistory = itNeeding("git's history", hasHistory(lastRelease));
+
+  itWithHistory(
+    'moves from clear text to TLS in two passes, and no write fails',
+    async () => {
+      const { hub, machines } = await createMachines();
+      const [a, b, c] = machines;
+      // b has a CA of its own, as a member that an older release added.
+      await saveReceivedCa(b.pathOf('pki'), createClusterCa());
+      const { main, flagsOf, writer, restart } = await formOldCluster(hub, machines);
+      const bothUrls = (machine) => flagsOf(machine, 'http', 'https');
+      const showsSecret = async () =>
+        (await capture(hub, () => writer.writesMore())).includes(btoa(password));
+      expect(await showsSecret()).toBe(true);
+
+      await expect(restart(a, flagsOf(a, 'http'))).rejects.toThrow('one member at a time');
+      await a.serve(bothUrls(a));
+      await restart(a, flagsOf(a, 'http'), main);
+      await restart(a, bothUrls(a));
+      await restart(b, bothUrls(b));
+      expect(b.server.output).toMatch(/cannot move to TLS.*copy pki\/ca.crt and pki\/ca.key/);
+      for (const name of ['pki/ca.crt', 'pki/ca.key'])
+        fs.copyFileSync(a.pathOf(name), b.pathOf(name));
+      await restart(b, bothUrls(b));
+      expect(await isAdmitted(hub, a.address, 2380)).toBe(true);
+      await restart(c, bothUrls(c));
+      await writer.writesMore();
+      expect(await showsSecret()).toBe(false);
+      for (const { address } of machines) expect(await isAdmitted(hub, address, 2380)).toBe(false);
+
+      for (const machine of machines) await restart(machine, flagsOf(machine, 'https'));
+      await writer.writesMore();
+      expect(await writer.finish()).toBe(noneFailed);
+      expect(await listPeerUrls(a)).toEqual(
+        machines.map(({ address }) => `https://${address}:2380`),
+      );
+    },
+    timeoutMs,
+  );
+
+  itWithHistory(
+    'with supplied certificates upgrades with the same flags',
+    async () => {
+      const { hub, machines } = await createMachines();
+      const ca = createClusterCa();
+      for (const machine of machines) {
+        const pair = createPeerCertificate(
+          ca,
+          caCommonName,
+          { commonName: machine.name },
+          machine.address,
+          validity(systemTimeMs(), 365),
+        );
+        const files = {
+          'peer.crt': pair.certificate,
+          'peer.key': pair.key,
+          'ca.crt': ca.certificate,
+        };
+        for (const [name, text] of Object.entries(files))
+          fs.writeFileSync(join(machine.directory, name), text);
+      }
+      const peerFlags = [
+        '--peer-cert-file=peer.crt',
+        '--peer-key-file=peer.key',
+        '--peer-trusted-ca-file=ca.crt',
+      ];
+      const { flagsOf, writer, restart } = await formOldCluster(hub, machines, () => peerFlags);
+      for (const machine of machines) await restart(machine, flagsOf(machine, 'https'));
+      expect(await writer.finish()).toBe(noneFailed);
+
+      const [, , c] = machines;
+      await killAll([c]);
+      c.setAddress('10.1.7.3');
+      c.launch(flagsOf(c, 'https'));
+      await c.logs('Check that the others can reach it at https://10.1.7.3:2380');
+      expect(c.server.output).toMatch(
+        /the peer certificate lacks an advertised address.*10\.1\.7\.3/,
+      );
+    },
+    timeoutMs,
+  );
+
+  itWithHistory(
+    'with --peer-auto-tls is upgraded as a whole, and then admits only members',
+    async () => {
+      const { hub, machines } = await createMachines();
+      const [a] = machines;
+      const { flagsOf, writer } = await formOldCluster(hub, machines, () => ['--peer-auto-tls']);
+      expect(await writer.finish()).toBe(noneFailed);
+      expect(await isAdmitted(hub, a.address, 2380, {})).toBe(true);
+      await a.frontdesk('create', 'configmap', 'kept');
+      await killAll([a]);
+      a.launch(flagsOf(a, 'https'));
+      await a.logs('If it runs an older release with --peer-auto-tls, upgrade it too');
+      await killAll(machines);
+      await Promise.all(machines.map((machine) => machine.serve(flagsOf(machine, 'https'))));
+      expect(await a.frontdesk('get', 'configmap', 'kept')).toContain('kept');
+      expect(await isAdmitted(hub, a.address, 2380, {})).toBe(false);
+    },
+    timeoutMs,
+  );
+
+  itWithHistory(
+    'is rolled back as a whole after the first pass',
+    async () => {
+      const { hub, machines } = await createMachines();
+      const [a] = machines;
+      const { main, flagsOf, writer } = await formOldCluster(hub, machines);
+      expect(await writer.finish()).toBe(noneFailed);
+      await killAll(machines);
+      await Promise.all(machines.map((it) => it.serve(flagsOf(it, 'http', 'https'))));
+      await a.frontdesk('create', 'configmap', 'kept');
+      await killAll(machines);
+      await Promise.all(machines.map((it) => it.serve(flagsOf(it, 'http'), main)));
+      expect(await a.frontdesk('get', 'configmap', 'kept')).toContain('kept');
+    },
+    timeoutMs,
+  );
+
+  it(
+    'replaces its CA as the manual says, which revokes its tokens',
+    async () => {
+      const { machines } = await createMachines();
+      const [a, b, c] = machines;
+      const flagsOf = await formCluster(machines);
+      await a.frontdesk('create', 'configmap', 'kept');
+      const { key } = readCa(a);
+      await killAll(machines);
+      fs.rmSync(a.pathOf('pki/ca.key'));
+      a.launch(flagsOf(a));
+      await a.logs('cannot reach');
+      expect(readCa(a).key).not.toBe(key);
+      for (const machine of [b, c])
+        for (const name of ['pki/ca.crt', 'pki/ca.key'])
+          fs.copyFileSync(a.pathOf(name), machine.pathOf(name));
+      await Promise.all([b, c].map((machine) => machine.serve(flagsOf(machine))));
+      expect(await c.frontdesk('get', 'configmap', 'kept')).toContain('kept');
+
+      await a.logs('frontdesk is ready');
+      await killAll([c]);
+      fs.rmSync(c.pathOf(''), { recursive: true });
+      await expect(c.serve(flagsOf(c))).rejects.toThrow("does not have the token's CA");
+    },
+    timeoutMs,
+  );
+});
