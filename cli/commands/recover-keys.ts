@@ -75,7 +75,7 @@ function planWithoutKey(source: RecoverySource, { dataDir, from }: KeyPlanOption
   const objections: string[] = [];
   if (!hasCa(dataDir))
     warnings.push(
-      `${dataDir} has no CA. To keep existing kubeconfigs valid, ${keyAdvice ?? 'copy pki/ from a backup or another member'} ` +
+      `${dataDir} has no pki/ca.key. To keep existing kubeconfigs valid, ${keyAdvice ?? 'copy pki/ from a backup or another member'} ` +
         'before you start the server. Otherwise, it creates a new CA, and users and --join need its new kubeconfig',
     );
   const ownKeys = replaced?.encryptionKeys ?? [];

@@ -1,8 +1,9 @@
 // Recognizes the files that are mistaken for a snapshot, so that they are not called damaged.
 import { defaultPageBytes, resemblesBbolt } from './bbolt-format.js';
+import { openBbolt } from './bbolt-reader.js';
 import type { ByteSource } from './byte-source.js';
 import { hasDigest } from './digest.js';
-import { BackupRejectedError } from './errors.js';
+import { BackupDamagedError, BackupRejectedError } from './errors.js';
 
 export const readHeader = (source: ByteSource): Buffer =>
   source.read(0, Math.min(source.sizeBytes, 2 * defaultPageBytes));
@@ -30,7 +31,7 @@ const otherFormats: readonly (readonly [offset: number, magic: string, advice: s
 export const describeOtherFormat = (header: Buffer): string | undefined =>
   otherFormats.find(([offset, magic]) => hasMagic(header, offset, magic))?.[2];
 
-/** @throws BackupRejectedError unless the file is a bbolt file, which may be truncated or damaged. */
+/** @throws BackupRejectedError unless the file is a bbolt file of etcd, which may be truncated or damaged. */
 export function rejectOtherFormat(source: ByteSource): void {
   const header = readHeader(source);
   const reject = (advice: string): never => {
@@ -40,6 +41,19 @@ export function rejectOtherFormat(source: ByteSource): void {
   const advice = describeOtherFormat(header);
   if (advice !== undefined) reject(advice);
   // A file that has the size of a snapshot may be one whose first pages are damaged.
-  if (!resemblesBbolt(header) && !hasDigest(source))
+  if (hasDigest(source)) return;
+  if (!resemblesBbolt(header))
     reject('it has no bbolt header. If it is compressed or encrypted, extract it first');
+  if (isForeignDatabase(source))
+    reject('it is a bbolt database without the bucket "key", so it belongs to another program');
+}
+
+function isForeignDatabase(source: ByteSource): boolean {
+  try {
+    return !openBbolt(source).bucketNames.includes('key');
+  } catch (error) {
+    // The caller's own checks describe the damage better, such as a missing digest.
+    if (error instanceof BackupDamagedError) return false;
+    throw error;
+  }
 }

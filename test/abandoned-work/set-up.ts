@@ -47,10 +47,11 @@ async function start(server, flags) {
   });
 }
 
-async function embeddedStoreFlag(server) {
+/** A scheduled snapshot would be counted as what an operation has left behind. */
+async function embeddedStoreFlags(server) {
   const [port] = await freePorts(1);
   server.etcdUrl = new URL(`http://127.0.0.1:${port}`);
-  return `--listen-client-urls=${server.etcdUrl.origin}`;
+  return [`--listen-client-urls=${server.etcdUrl.origin}`, '--snapshot-interval=0s'];
 }
 
 /** Without `etcdServers`, the server has an embedded store. */
@@ -77,7 +78,7 @@ export async function setUpServer(server, etcdServers?) {
     rules: [{ level: 'Metadata' }],
   };
   await start(server, [
-    etcdServers ? `--etcd-servers=${etcdServers}` : await embeddedStoreFlag(server),
+    ...(etcdServers ? [`--etcd-servers=${etcdServers}`] : await embeddedStoreFlags(server)),
     '--enable-aggregation',
     `--audit-policy-file=${server.writeFile('audit-policy', auditPolicy)}`,
     `--audit-log-path=${join(server.directory, 'audit.log')}`,
@@ -102,7 +103,7 @@ export async function setUpServer(server, etcdServers?) {
 
 export async function setUpTestCluster(server) {
   await start(server, [
-    await embeddedStoreFlag(server),
+    ...(await embeddedStoreFlags(server)),
     '--simulated-nodes=1',
     '--enable-test-controls',
   ]);

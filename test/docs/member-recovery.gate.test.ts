@@ -2,6 +2,7 @@ import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
 import {
   addC,
   backupGuide,
+  createRecoveryKey,
   clusterGuide,
   itRecovers,
   promoteC,
@@ -79,6 +80,7 @@ describeWithEtcd('procedures for a lost or damaged member', () => {
     cp frontdesk-data/kubeconfig copied
     start_client copied
     saved=$(acknowledged_writes)
+    ${createRecoveryKey}
     ${takeSnapshot}
     wait_for_writes 10
     kill_server ''

@@ -1,7 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from '@jest/globals';
 import { testCluster } from '../../../cluster/testing/index.js';
+import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
 import { useFiles } from '../../support/use-files.js';
 import { runCli } from '../in-process.js';
 
@@ -51,11 +53,24 @@ it('snapshot save without flags uses the kubeconfig of the other commands, or fa
   expect((await runCli(['snapshot', 'save', 'b.db'])).stderr).toContain('no kubeconfig at');
 });
 
-it.each([
+const readers = [
   ['snapshot', 'status'],
   ['snapshot', 'restore'],
   ['recover', '--from'],
-])('%s %s does not call a compressed snapshot damaged', async (...command) => {
+];
+
+it.each(readers)("%s %s refuses another program's bbolt database", async (...command) => {
+  useFiles({});
+  const buckets = [{ name: 'containers', entries: () => [] }];
+  writeFileSync('meta.db', await buffer(encodeFile(buckets, await planFile(buckets))));
+  expect(await runCli([...command, 'meta.db'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('meta.db is not a snapshot: it is a bbolt database without'),
+  });
+  expect(readdirSync('.').sort()).toEqual(['.git', 'meta.db']);
+});
+
+it.each(readers)('%s %s does not call a compressed snapshot damaged', async (...command) => {
   useFiles({ 'a.zip': 'PK\x03\x04', 'a.age': 'age-encryption.org/v1' });
   await save('a.db');
   writeFileSync('a.gz', gzipSync(readFileSync('a.db')));

@@ -102,7 +102,7 @@ it.each([
   ['own.db', 'own.key', 'rotated', 'own', /^$/],
   ['own.db', 'no key', 'own', 'own', /^$/],
   ['own.db', 'own.key', 'new CA', 'foreign', /has another CA/],
-  ['own-unsealed.db', 'no key', 'no', 'none', /has no CA.*\n.*encryption key aesgcm:own/],
+  ['own-unsealed.db', 'no key', 'no', 'none', /has no pki\/ca.key.*\n.*encryption key aesgcm:own/],
 ])('%s with %s on %s data is recovered', async (from, key, directory, caOwner, warnings) => {
   prepare(directory);
   const { code, stdout, stderr } = await recover(from, key);
