@@ -156,14 +156,14 @@ describeWithBrowser('the website', (executablePath) => {
   });
 
   describe.each([
-    ['a laptop', laptopSize],
-    ['a phone', { width: 390, height: 664 }],
-  ])('on %s', (_, size) => {
+    ['a laptop', laptopSize, ['pre', 'img', 'li']],
+    ['a phone', { width: 390, height: 664 }, ['pre', 'li']],
+  ])('on %s', (_, size, firstScreen) => {
     beforeAll(() => ui.page.setViewportSize(size));
 
     it('shows the command and the first path without scrolling', async () => {
       await open('');
-      for (const selector of ['pre', 'li']) {
+      for (const selector of firstScreen) {
         const { y, height } = await ui.page.locator(`.vp-doc ${selector}`).first().boundingBox();
         expect(y + height).toBeLessThanOrEqual(size.height);
       }
