@@ -42,7 +42,11 @@ export function Page({ app, lessons }: ConsoleState) {
         <ViewTabs app={app} />
         <CurrentView app={app} lessons={lessons} />
         <CaptionArea app={app} />
-        {embedder.value === undefined && !isNarrow && <span id="product-name">frontdesk</span>}
+        {embedder.value === undefined && !isNarrow && (
+          <span id="product-name" style={inPixels({ top: (10 - tabsHeight) / scale })}>
+            frontdesk
+          </span>
+        )}
         <KeyFilter app={app} />
         <ErrorBanner app={app} />
         <Legend app={app} />
@@ -90,14 +94,14 @@ function ErrorBanner({ app }: { readonly app: AppState }) {
 
 /** The key filter input, which the slash key opens. Matching keys become timeline rows. */
 function KeyFilter({ app }: { readonly app: AppState }) {
-  const { pad, rulerY, fontSize, left } = app.layout.value;
+  const { pad, rulerY, fontSize, left, isNarrow } = app.layout.value;
   const filter = app.keyFilter.value;
   // The details of a selection cover the rows.
   if (filter === undefined || app.selection.value !== undefined) return null;
   const style = inPixels({
     left: pad,
     top: rulerY - 14,
-    width: Math.max(200, left - pad - 90),
+    width: isNarrow ? 200 : left - pad - 82,
     fontSize,
   });
   const prefix = filter.endsWith('/') ? filter.replace(/^(?!\/)/, '/registry/') : undefined;

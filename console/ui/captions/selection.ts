@@ -167,19 +167,20 @@ export function keyCaption(
   });
   const column = stored?.version === 1 ? eventStore.columnOfRevision(stored.create) : undefined;
   const creation = eventStore.requests.get(column?.request ?? '');
+  const valueHeading = stored ? [dim('The stored value, with JSON shown as YAML:')] : [];
   return {
     headline,
     description: describeKey(details),
     panel: {
       size: 'commands',
-      columns: [[plain(`$ ${etcdctl}`), dim('The stored value, with JSON shown as YAML:')]],
+      columns: [[plain(`$ ${etcdctl}`), ...valueHeading]],
     },
     sheet: {
       sourcedLines: creation?.txn?.key === key ? creation.lines : undefined,
       text:
         isHidden === true
           ? 'The value of a Secret is hidden until you ask for it.'
-          : collapseVerboseFields(value ?? 'The key was deleted.'),
+          : collapseVerboseFields(value ?? 'The key has no value.'),
       historyEntries,
     },
   };
