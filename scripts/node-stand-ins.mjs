@@ -7,7 +7,8 @@ import { relative } from 'node:path';
 import { fromRoot, root } from './project.mjs';
 
 /** These packages need sockets or files. */
-const nodeOnlyPackages = /^(?:@grpc\/|@opentelemetry\/|prom-client|(?:jose|lmdb|ws)$)/;
+const nodeOnlyPackages =
+  /^(?:@grpc\/|@opentelemetry\/|prom-client|(?:https-proxy-agent|jose|lmdb|ws)$)/;
 
 /**
  * The path prefixes of the code that needs sockets, files or certificates. It is bundled because
@@ -23,6 +24,7 @@ const nodeOnlyFiles = [
   'apiserver/rest/subresources/proxy-targets',
   'apiserver/webhook-client/',
   'cluster/aggregator/',
+  'cluster/flags/cluster-address',
   'console/app',
   'console/console-server',
   'console/session-auth',
