@@ -13,19 +13,19 @@ export const frontProxyFlags = {
   ),
   'requestheader-username-headers': listFlag(
     headers,
-    'Headers in which an authenticating proxy sends the username. The first one present is used. Default: x-remote-user, or none if another flag names identity headers.',
+    'Headers in which an authenticating proxy sends the username, such as X-Remote-User. The first one present is used. If unset, no proxy can authenticate.',
   ),
   'requestheader-uid-headers': listFlag(
     headers,
-    "Headers in which an authenticating proxy sends the user's UID. Default: x-remote-uid, or none if another flag names identity headers.",
+    "Headers in which an authenticating proxy sends the user's UID.",
   ),
   'requestheader-group-headers': listFlag(
     headers,
-    "Headers in which an authenticating proxy sends the user's groups. Default: x-remote-group, or none if another flag names identity headers.",
+    "Headers in which an authenticating proxy sends the user's groups.",
   ),
   'requestheader-extra-headers-prefix': listFlag(
     headers,
-    'Prefixes of the headers in which an authenticating proxy sends extra user attributes. Default: x-remote-extra-, or none if another flag names identity headers.',
+    'Prefixes of the headers in which an authenticating proxy sends extra user attributes.',
   ),
 } as const satisfies FlagTable;
 
@@ -38,29 +38,17 @@ export interface FrontProxyConfig {
   readonly uidHeaders: readonly string[];
   readonly groupHeaders: readonly string[];
   readonly extraPrefixes: readonly string[];
-  /** True if no flag names a header, so that the X-Remote-* headers are trusted. */
-  readonly hasDefaultHeaders: boolean;
 }
 
 /**
- * A proxy removes from its clients' requests only the headers that it knows. If the administrator
- * names any header, a default for another one would let those clients choose their own groups.
- * kube-apiserver has no defaults at all.
+ * As in kube-apiserver, no header has a default. A proxy removes from its clients' requests only the
+ * headers that it knows, so a default would let those clients choose their own groups.
  */
-export function frontProxyConfig(values: FlagValues<typeof frontProxyFlags>): FrontProxyConfig {
-  const user = values['requestheader-username-headers'];
-  const uid = values['requestheader-uid-headers'];
-  const group = values['requestheader-group-headers'];
-  const extra = values['requestheader-extra-headers-prefix'];
-  const hasDefaultHeaders = [user, uid, group, extra].every((names) => names === undefined);
-  const defaultTo = (name: string): readonly string[] => (hasDefaultHeaders ? [name] : []);
-  return {
-    caFile: values['requestheader-client-ca-file'],
-    allowedNames: values['requestheader-allowed-names'] ?? [],
-    userHeaders: user ?? defaultTo('x-remote-user'),
-    uidHeaders: uid ?? defaultTo('x-remote-uid'),
-    groupHeaders: group ?? defaultTo('x-remote-group'),
-    extraPrefixes: extra ?? defaultTo('x-remote-extra-'),
-    hasDefaultHeaders,
-  };
-}
+export const frontProxyConfig = (values: FlagValues<typeof frontProxyFlags>): FrontProxyConfig => ({
+  caFile: values['requestheader-client-ca-file'],
+  allowedNames: values['requestheader-allowed-names'] ?? [],
+  userHeaders: values['requestheader-username-headers'] ?? [],
+  uidHeaders: values['requestheader-uid-headers'] ?? [],
+  groupHeaders: values['requestheader-group-headers'] ?? [],
+  extraPrefixes: values['requestheader-extra-headers-prefix'] ?? [],
+});

@@ -13,7 +13,6 @@ export const logMessages = {
   'settings are ignored': 'warn',
   'audit policy has errors': 'warn',
   'users of --token-auth-file have no role': 'warn',
-  'front proxy must remove identity headers': 'warn',
   'front proxy has no username header': 'warn',
   'test controls are enabled': 'warn',
   'rule never matched': 'warn',

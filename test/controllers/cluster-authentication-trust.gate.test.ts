@@ -34,7 +34,14 @@ it('publishes the CA bundles and request header settings, and restores them afte
   const requestheaderClientCaFile = join(dir, 'proxy.pem');
   const proxy = createCa('proxy-ca', year(2020)).certificate;
   await writeFile(requestheaderClientCaFile, proxy);
-  const cluster = await start({ requestheaderClientCaFile, requestheaderAllowedNames: ['front'] });
+  const cluster = await start({
+    requestheaderClientCaFile,
+    requestheaderAllowedNames: ['front'],
+    requestheaderUsernameHeaders: ['X-Remote-User'],
+    requestheaderUidHeaders: ['X-Remote-Uid'],
+    requestheaderGroupHeaders: ['X-Remote-Group'],
+    requestheaderExtraHeadersPrefix: ['X-Remote-Extra-'],
+  });
   const first = await until(cluster, () => true);
   expect(first).toEqual({
     'client-ca-file': expect.stringContaining('BEGIN CERTIFICATE'),

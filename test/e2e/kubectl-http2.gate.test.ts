@@ -28,14 +28,11 @@ it('kubectl creates, waits for, gets and deletes an object over HTTP/2', async (
   expect((await kubectl.run(['delete', 'configmap', 'a'])).code).toBe(0);
 });
 
-// An older Node.js drops the header before the server sees it, as docs/reference/security.md says.
-const keepsPaddedHeaders =
-  process.versions.node.localeCompare('24.2', 'en', { numeric: true }) >= 0;
-
-(keepsPaddedHeaders ? it : it.skip)(
-  'kubectl --as with a trailing space is not ignored',
-  async () => {
-    const { stderr } = await kubectl.run(['get', 'namespaces', '--as', 'bob ']);
-    expect(stderr).toContain('User "bob " cannot list');
-  },
-);
+it('kubectl --as with a trailing space is not ignored', async () => {
+  const keepsPaddedHeaders =
+    process.versions.node.localeCompare('24.2', 'en', { numeric: true }) >= 0;
+  const { stderr } = await kubectl.run(['get', 'namespaces', '--as', 'bob ']);
+  expect(stderr).toContain(
+    keepsPaddedHeaders ? 'User "bob " cannot list' : 'whitespace around its value',
+  );
+});

@@ -17,8 +17,10 @@ import type { TLSSocket } from 'node:tls';
 import type { Clock } from '../../../runtime/time/clock.js';
 import { isNearLimit } from '../../../runtime/metrics/near-limit.js';
 import { destroyOnReset } from '../../../runtime/net/http2-aborted-streams.js';
+import { badRequest } from '../../apimachinery/api-error.js';
 import { maxHeaderCount } from './client-error.js';
 import type { ConnectionLimits } from './connection-limit.js';
+import { DroppedHeaderDetector } from './dropped-headers.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Request, toHttpResponse } from './http2-adapter.js';
 import { bridgeSocket } from './socket-bridge.js';
@@ -33,10 +35,13 @@ export interface Http2Limits extends ConnectionLimits {
 }
 
 /**
- * By default, Node.js ignores a header with whitespace around its value, which for Impersonate-User
- * would leave the caller its own permissions. Node.js 20 lacks this option, and so do its types.
+ * With this option, Node.js delivers a header with whitespace around its value, as Go does. Before
+ * 24.2 it lacks the option, and such a request is rejected.
  */
 const keepsPaddedHeaders = { strictFieldWhitespaceValidation: false };
+
+const droppedHeaderMessage =
+  'a request header, such as the Impersonate-User of --as, has a control character, or whitespace around its value';
 
 export type RequestListener = (
   request: HttpRequest,
@@ -76,6 +81,13 @@ interface Connection {
   cancelIdleTimer: () => void;
 }
 
+interface RequestHead {
+  readonly headers: IncomingHttpHeaders;
+  readonly rawHeaders: readonly string[];
+  /** True if Node.js has dropped one of the headers. */
+  readonly isMalformed: boolean;
+}
+
 export class Http2Connections {
   readonly #limits: Http2Limits;
   readonly #clock: Clock;
@@ -113,6 +125,10 @@ export class Http2Connections {
 
   #accept(socket: TLSSocket): void {
     const { maxStreamsPerConnection: maxConcurrentStreams, maxHeaderBytes } = this.#limits;
+    const detector = new DroppedHeaderDetector();
+    socket.on('data', (chunk: Buffer) => {
+      detector.read(chunk);
+    });
     const session = performServerHandshake(bridgeSocket(socket), {
       ...keepsPaddedHeaders,
       maxSessionMemory: maxSessionMemoryMb,
@@ -144,7 +160,8 @@ export class Http2Connections {
       _flags: number,
       rawHeaders: readonly string[],
     ): void => {
-      this.#serve(connection, stream, headers, rawHeaders);
+      const isMalformed = detector.hasDropped(stream.id ?? 0, rawHeaders);
+      this.#serve(connection, stream, { headers, rawHeaders, isMalformed });
     };
     session.on('stream', onStream);
     socket.once('close', () => {
@@ -156,8 +173,7 @@ export class Http2Connections {
   #serve(
     connection: Connection,
     stream: ServerHttp2Stream,
-    headers: IncomingHttpHeaders,
-    rawHeaders: readonly string[],
+    { headers, rawHeaders, isMalformed }: RequestHead,
   ): void {
     // A client that disconnects mid-request is not a server error.
     stream.on('error', ignore);
@@ -190,6 +206,10 @@ export class Http2Connections {
       stream.once('finish', () => {
         if (!stream.readableEnded) stream.close();
       });
+    }
+    if (isMalformed) {
+      rejectMalformed(stream);
+      return;
     }
     this.#onRequest(
       new Http2Request(stream, headers, rawHeaders, connection.socket),
@@ -254,4 +274,13 @@ export class Http2Connections {
     });
     socket.once('close', cancel);
   }
+}
+
+/** RFC 9113, section 8.2.1, makes such a request malformed. */
+function rejectMalformed(stream: ServerHttp2Stream): void {
+  stream.respond({ ':status': 400, 'content-type': 'application/json' });
+  // The response to a HEAD request has already ended.
+  if (!stream.writableEnded)
+    stream.end(JSON.stringify(badRequest(droppedHeaderMessage).toStatus()));
+  stream.resume();
 }

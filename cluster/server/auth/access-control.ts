@@ -72,10 +72,6 @@ function createFrontProxy(
   if (proxyAuthorities.length === 0) return undefined;
   if (frontProxy.allowedNames.length === 0)
     assertDistinctProxyCas(proxyAuthorities, [authority, ...clientAuthorities]);
-  if (frontProxy.hasDefaultHeaders)
-    log('front proxy must remove identity headers', {
-      headers: 'X-Remote-User, X-Remote-Uid, X-Remote-Group, X-Remote-Extra-*',
-    });
   if (frontProxy.userHeaders.length === 0)
     log('front proxy has no username header', { missingFlag: '--requestheader-username-headers' });
   return new FrontProxy(frontProxy);

@@ -102,6 +102,10 @@ describe('with a second server as the backend', () => {
     const path = await writeFiles({ ca: front.proxyCa });
     const back = await start({
       requestheaderClientCaFile: path('ca'),
+      requestheaderUsernameHeaders: ['X-Remote-User'],
+      requestheaderUidHeaders: ['X-Remote-Uid'],
+      requestheaderGroupHeaders: ['X-Remote-Group'],
+      requestheaderExtraHeadersPrefix: ['X-Remote-Extra-'],
       controllers: ['compactor'],
       objects: [widgetCrd, namespace('team')],
     });

@@ -27,6 +27,12 @@ const proxy = (commonName: string): KeyPair => {
   return createClientCertificate(proxyAuthority, 'proxies', subject, validity);
 };
 
+const standardHeaders = {
+  requestheaderUsernameHeaders: ['X-Remote-User'],
+  requestheaderGroupHeaders: ['X-Remote-Group'],
+  requestheaderExtraHeadersPrefix: ['X-Remote-Extra-'],
+};
+
 let dir = '';
 let cluster: Cluster;
 beforeAll(async () => {
@@ -34,7 +40,11 @@ beforeAll(async () => {
   const requestheaderClientCaFile = join(dir, 'ca.crt');
   await writeFile(requestheaderClientCaFile, proxyAuthority.certificate);
   const requestheaderAllowedNames = ['front'];
-  cluster = await startCluster({ requestheaderClientCaFile, requestheaderAllowedNames });
+  cluster = await startCluster({
+    ...standardHeaders,
+    requestheaderClientCaFile,
+    requestheaderAllowedNames,
+  });
 });
 afterAll(async () => {
   await cluster.stop();
@@ -104,28 +114,21 @@ it.each([
     ['front proxy has no username header'],
   ],
   [{ requestheaderExtraHeadersPrefix: [] }, undefined, ['front proxy has no username header']],
-  [
-    {},
-    expect.objectContaining({ username: 'ada', uid: '7' }),
-    ['front proxy must remove identity headers'],
-  ],
-])(
-  'trusts the default headers only if no flag names a header: %j',
-  async (flags, user, warnings) => {
-    const messages = [];
-    const server = await start({
-      requestheaderClientCaFile: join(dir, 'ca.crt'),
-      log: ({ message }) => messages.push(message),
-      ...flags,
-    });
-    const headers = { ...ada, 'X-Remote-Uid': '7', 'X-Forwarded-User': 'guest' };
-    expect(await whoIs(tls(proxy('front')), headers, server)).toEqual({
-      code: user ? 201 : 401,
-      user,
-    });
-    expect(messages.filter((message) => message.startsWith('front proxy'))).toEqual(warnings);
-  },
-);
+  [{}, undefined, ['front proxy has no username header']],
+])('trusts only the headers that a flag names: %j', async (flags, user, warnings) => {
+  const messages = [];
+  const server = await start({
+    requestheaderClientCaFile: join(dir, 'ca.crt'),
+    log: ({ message }) => messages.push(message),
+    ...flags,
+  });
+  const headers = { ...ada, 'X-Remote-Uid': '7', 'X-Forwarded-User': 'guest' };
+  expect(await whoIs(tls(proxy('front')), headers, server)).toEqual({
+    code: user ? 201 : 401,
+    user,
+  });
+  expect(messages.filter((message) => message.startsWith('front proxy'))).toEqual(warnings);
+});
 
 it('accepts non-ASCII user names and system:anonymous from a proxy', async () => {
   // Node.js sends the headers in the encoding of the body, which is UTF-8.
@@ -161,6 +164,7 @@ it('treats only the allowed names as proxies if users and proxies share a CA', a
   const file = join(dir, 'ca.crt');
   const requestheaderAllowedNames = ['front'];
   const shared = await start({
+    ...standardHeaders,
     clientCaFile: file,
     requestheaderClientCaFile: file,
     requestheaderAllowedNames,
@@ -182,7 +186,7 @@ it('does not treat a user of an intermediate CA as a proxy, even on a resumed TL
   const clientCaFile = join(dir, 'users.crt');
   await writeFile(clientCaFile, root.certificate);
   const requestheaderClientCaFile = join(dir, 'ca.crt');
-  const open = await start({ clientCaFile, requestheaderClientCaFile });
+  const open = await start({ ...standardHeaders, clientCaFile, requestheaderClientCaFile });
   // The agent caches TLS sessions.
   const agent = new Agent();
   const credentials = { cert: user.certificate + team.certificate, key: user.key, agent };
@@ -198,7 +202,11 @@ it('does not take a user for a proxy when the user presents a forged CA', async 
   const forged = createIntermediate('users', { ...users, commonName: 'elsewhere' }, validity);
   const clientCaFile = join(dir, 'users.crt');
   await writeFile(clientCaFile, users.certificate);
-  const open = await start({ clientCaFile, requestheaderClientCaFile: join(dir, 'ca.crt') });
+  const open = await start({
+    ...standardHeaders,
+    clientCaFile,
+    requestheaderClientCaFile: join(dir, 'ca.crt'),
+  });
   const credentials = { cert: user.certificate + forged.certificate, key: user.key };
   const masters = { 'X-Remote-User': 'root', 'X-Remote-Group': 'system:masters' };
   expect((await whoIs(credentials, masters, open)).user).toMatchObject({ username: 'eve' });
@@ -209,7 +217,11 @@ async function startTrusting(userCa, proxyCa) {
   const requestheaderClientCaFile = join(dir, 'proxy-bundle.crt');
   await writeFile(clientCaFile, userCa);
   await writeFile(requestheaderClientCaFile, proxyCa ?? '');
-  const server = await start({ clientCaFile, ...(proxyCa && { requestheaderClientCaFile }) });
+  const server = await start({
+    ...standardHeaders,
+    clientCaFile,
+    ...(proxyCa && { requestheaderClientCaFile }),
+  });
   return async (cert, key) => {
     const { code, user } = await whoIs({ cert, key }, ada, server);
     return user?.username ?? code;

@@ -11,13 +11,6 @@ const rejectedByOpenSsl =
   /"leaf":[^\]]*(keyEncipherment|ertSign)|anyPurpose|otherKeyId|twin|trusted leaf/;
 
 export const authenticationDifferences = [
-  // Without any header flag, the standard headers are trusted.
-  {
-    input:
-      /^authentication by a front proxy with client-ca-file(: another|(, allowed-names)?:) proxy sends .*X-Remote-User/,
-    real: /^(code |user )/,
-    ours: /^(code (201|403)|user )/,
-  },
   // A certificate without a common name is not anonymous.
   { input: certificatesWith(/"subject":"O=dev"/), real: /^code 403/, ours: /^code 401/ },
   // Node.js shows only the presented CAs that OpenSSL takes for issuers.

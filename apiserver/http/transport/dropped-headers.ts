@@ -1,0 +1,166 @@
+// Detects the request headers that Node.js drops from an HTTP/2 request without an error.
+//
+// Node.js drops a header with a control character, and before 24.2 also one whose value starts or
+// ends with whitespace. Without its Impersonate-User, a request would run with the caller's own
+// permissions. So the fields of each header block are counted, and compared with those delivered.
+// Counting needs only HPACK's framing (RFC 7541, section 6), and no Huffman decoding. nghttp2 reads
+// the same bytes, and closes the connection if they are malformed.
+
+const prefaceBytes = 24;
+const frameHeaderBytes = 9;
+const frameTypes = { headers: 0x1, continuation: 0x9 } as const;
+const frameFlags = { endHeaders: 0x4, padded: 0x8, priority: 0x20 } as const;
+const priorityBytes = 5;
+
+const staticTableLength = 61;
+const userAgentIndex = 58;
+/** The dynamic table has 4,096 bytes, and an entry takes at least 32. */
+const maxDynamicEntries = 128;
+
+/** nghttp2 accepts only half as many frames in one header block. */
+const maxFragments = 18;
+/** This exceeds the number of requests that fit into the buffers between the socket and nghttp2. */
+const maxPendingStreams = 10_000;
+
+const noBytes: Buffer = Buffer.alloc(0);
+
+interface FieldCount {
+  all: number;
+  userAgents: number;
+}
+
+/** One instance serves one connection. */
+export class DroppedHeaderDetector {
+  readonly #counter = new FieldCounter();
+  readonly #countsByStream = new Map<number, FieldCount>();
+  #lastStreamId = 0;
+  /** The rest of the preface, or of a frame without headers. */
+  #bytesToSkip = prefaceBytes;
+  #incompleteFrame = noBytes;
+  #fragments: Buffer[] = [];
+
+  /** Takes every byte that the client sends, before the HTTP/2 session does. */
+  read(chunk: Buffer): void {
+    const bytes =
+      this.#incompleteFrame.length === 0 ? chunk : Buffer.concat([this.#incompleteFrame, chunk]);
+    let at = this.#bytesToSkip;
+    while (at + frameHeaderBytes <= bytes.length) {
+      const end = at + frameHeaderBytes + bytes.readUIntBE(at, 3);
+      const type = bytes[at + 3];
+      if (type === frameTypes.headers || type === frameTypes.continuation) {
+        if (end > bytes.length) break;
+        this.#readFrame(bytes.subarray(at, end));
+      }
+      at = end;
+    }
+    this.#bytesToSkip = Math.max(0, at - bytes.length);
+    this.#incompleteFrame = at < bytes.length ? bytes.subarray(at) : noBytes;
+  }
+
+  /**
+   * Returns true if `rawHeaders` lacks a header that the client sent. A lost User-Agent is
+   * tolerated, because it decides nothing and kube-apiserver accepts one that ends with a space.
+   */
+  hasDropped(streamId: number, rawHeaders: readonly string[]): boolean {
+    const sent = this.#countsByStream.get(streamId);
+    // The session delivers streams in order, and skips those that it refuses.
+    for (const id of this.#countsByStream.keys()) {
+      if (id > streamId) break;
+      this.#countsByStream.delete(id);
+    }
+    if (sent === undefined) return true;
+    const droppedCount = sent.all - rawHeaders.length / 2;
+    if (droppedCount === 0) return false;
+    return droppedCount !== sent.userAgents || rawHeaders.includes('user-agent');
+  }
+
+  #readFrame(frame: Buffer): void {
+    if (this.#fragments.length < maxFragments) this.#fragments.push(fragmentOf(frame));
+    if ((frame.readUInt8(4) & frameFlags.endHeaders) === 0) return;
+    const count = this.#counter.count(Buffer.concat(this.#fragments));
+    this.#fragments = [];
+    const streamId = frame.readUInt32BE(5) & 0x7fff_ffff;
+    // A stream's second header block holds its trailers.
+    if (streamId <= this.#lastStreamId) return;
+    this.#lastStreamId = streamId;
+    if (this.#countsByStream.size < maxPendingStreams) this.#countsByStream.set(streamId, count);
+  }
+}
+
+/** Returns the part of a header block that a frame carries (RFC 9113, section 6.2). */
+function fragmentOf(frame: Buffer): Buffer {
+  const flags = frame[3] === frameTypes.headers ? frame.readUInt8(4) : 0;
+  const isPadded = (flags & frameFlags.padded) !== 0;
+  const hasPriority = (flags & frameFlags.priority) !== 0;
+  const start = frameHeaderBytes + (isPadded ? 1 : 0) + (hasPriority ? priorityBytes : 0);
+  const paddingBytes = isPadded ? (frame[frameHeaderBytes] ?? 0) : 0;
+  return frame.subarray(start, frame.length - paddingBytes);
+}
+
+class FieldCounter {
+  /**
+   * Says for each entry of the dynamic table, newest first, whether it is a User-Agent. An eviction
+   * changes no other entry's index, so it need not be followed.
+   */
+  readonly #dynamicTable: boolean[] = [];
+  #block = noBytes;
+  #at = 0;
+
+  count(block: Buffer): FieldCount {
+    this.#block = block;
+    this.#at = 0;
+    const count = { all: 0, userAgents: 0 };
+    while (this.#at < block.length) {
+      const first = block.readUInt8(this.#at);
+      const isTableSizeUpdate = first >> 5 === 0b001;
+      if (isTableSizeUpdate) {
+        this.#readInteger(5);
+        continue;
+      }
+      count.all++;
+      if (this.#readField(first)) count.userAgents++;
+    }
+    this.#block = noBytes;
+    return count;
+  }
+
+  /** Returns true if the field's index shows that it is a User-Agent. */
+  #readField(first: number): boolean {
+    const isIndexed = first >> 7 === 0b1;
+    if (isIndexed) return this.#isUserAgent(this.#readInteger(7));
+    const joinsTable = first >> 6 === 0b01;
+    const nameIndex = this.#readInteger(joinsTable ? 6 : 4);
+    if (nameIndex === 0) this.#skipString();
+    this.#skipString();
+    const isUserAgent = this.#isUserAgent(nameIndex);
+    if (joinsTable) this.#dynamicTable.unshift(isUserAgent);
+    if (this.#dynamicTable.length > maxDynamicEntries) this.#dynamicTable.pop();
+    return isUserAgent;
+  }
+
+  #isUserAgent(index: number): boolean {
+    if (index <= staticTableLength) return index === userAgentIndex;
+    return this.#dynamicTable[index - staticTableLength - 1] === true;
+  }
+
+  #skipString(): void {
+    const length = this.#readInteger(7);
+    this.#at += length;
+  }
+
+  #readInteger(prefixBits: number): number {
+    const maxPrefix = (1 << prefixBits) - 1;
+    let value = this.#readByte() & maxPrefix;
+    let hasMore = value === maxPrefix;
+    for (let weight = 1; hasMore; weight *= 0x80) {
+      const byte = this.#readByte();
+      value += (byte & 0x7f) * weight;
+      hasMore = byte >= 0x80;
+    }
+    return value;
+  }
+
+  #readByte(): number {
+    return this.#block[this.#at++] ?? 0;
+  }
+}
