@@ -12,6 +12,8 @@ export const logMessages = {
   'API versions of --runtime-config are not served': 'warn',
   'settings are ignored': 'warn',
   'audit policy has errors': 'warn',
+  'requests are refused because the audit log is stalled': 'error',
+  'audit events were lost at shutdown': 'error',
   'users of --token-auth-file have no role': 'warn',
   'front proxy has no username header': 'warn',
   'test controls are enabled': 'warn',
@@ -105,6 +107,7 @@ const recurringFailures: readonly LogMessage[] = [
   'controller failed',
   'controller is waiting',
   'background task failed',
+  'requests are refused because the audit log is stalled',
   'connection limit is near',
   'connection limit reached',
 ];

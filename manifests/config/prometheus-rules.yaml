@@ -116,11 +116,11 @@ groups:
           runbook_url: docs/guides/back-up-and-restore.md#scheduled-snapshots
 
       - alert: FrontdeskAuditEventsDropped
-        expr: increase(apiserver_audit_error_total{job=~".*frontdesk.*"}[5m]) > 0
+        expr: increase(apiserver_audit_error_total{job=~".*frontdesk.*"}[5m]) > 0 or increase(apiserver_audit_requests_rejected_total{job=~".*frontdesk.*"}[5m]) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot write its audit log.'
-          runbook_url: docs/guides/troubleshoot.md#the-disk-is-full
+          runbook_url: docs/reference/limits.md#audit-log-and-tracing
 
       - alert: FrontdeskCertificateExpiring
         expr: frontdesk_certificate_expiration_timestamp_seconds - time() < 14 * 86400

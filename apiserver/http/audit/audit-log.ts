@@ -1,19 +1,26 @@
-// Writes audit events to a stream. Events that cannot be written in time are dropped and counted,
-// so that the audit log cannot stall the server.
+// Writes audit events to a stream. While too many wait for it, audited requests are refused before
+// they have any effect, so every event of an accepted request can be queued.
 import type { Writable } from 'node:stream';
+import { tooManyRequests } from '../../apimachinery/api-error.js';
 import type { AuditPolicy } from './policy.js';
 
 const maxQueueBytes = 16 * 1024 * 1024;
+/** The space beyond the limit for the events of requests that are never refused. */
+const reserveBytes = 4 * 1024 * 1024;
 /**
  * Above this backlog, events omit large objects. Otherwise a client could read a few large objects
- * at once to get the events of its other requests dropped.
+ * at once to get the requests of others refused.
  */
 const backlogThresholdBytes = maxQueueBytes / 2;
 const maxObjectCharsUnderLoad = 8 * 1024;
 
 export class AuditLog {
   readonly policy: AuditPolicy;
+  /** The number of events that were lost. */
   dropped = 0;
+  /** The number of requests that were refused. */
+  rejected = 0;
+  onRejected: () => void = () => undefined;
   readonly #sink: Writable;
   readonly #pending = new Set<Promise<unknown>>();
   #lastStampMs = 0;
@@ -22,7 +29,6 @@ export class AuditLog {
   constructor(sink: Writable, policy: AuditPolicy) {
     this.#sink = sink;
     this.policy = policy;
-    // Write errors, such as a full disk, are reported through the count of dropped events.
     sink.on('error', () => {
       this.dropped++;
     });
@@ -47,9 +53,31 @@ export class AuditLog {
     return new Date(ms).toISOString().replace('Z', `${micros}Z`);
   }
 
+  /**
+   * Accepts a request, whose events may then be written.
+   * @throws ApiError 429 while the queue is full.
+   */
+  admit(): void {
+    if (this.#hasSpace(maxQueueBytes)) return;
+    this.rejected++;
+    this.onRejected();
+    throw tooManyRequests('the audit log is stalled, so the request cannot be recorded', 1);
+  }
+
+  /** Queues an event of an accepted request. The limits on concurrent requests bound these. */
   write(line: string): void {
-    if (this.#sink.destroyed || this.#sink.writableLength > maxQueueBytes) this.dropped++;
-    else this.#sink.write(line);
+    if (this.#sink.writable) this.#sink.write(line);
+    else this.dropped++;
+  }
+
+  /** Queues an event of a request that bypasses `admit`, or drops it if the reserve is used up. */
+  writeIfPossible(line: string): void {
+    if (this.#hasSpace(maxQueueBytes + reserveBytes)) this.write(line);
+    else this.dropped++;
+  }
+
+  #hasSpace(maxBytes: number): boolean {
+    return this.#sink.writable && this.#sink.writableLength <= maxBytes;
   }
 
   /** Tracks work that ends by writing an event and that no listener waits for at shutdown. */

@@ -25,6 +25,7 @@ async function runAudited(
   const info = toRequestInfo(request);
   const auditing = log.policy(user, info);
   if (auditing.level === 'None') return work(request);
+  log.admit();
   const record = new AuditRecord(auditing, info);
   const url = query.size === 0 ? info.path : `${info.path}?${query.toString()}`;
   const details = {

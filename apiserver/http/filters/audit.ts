@@ -6,6 +6,7 @@ import { AuditRecord } from '../audit/audit-event.js';
 import { nameFromFieldSelector } from '../../auth/authorization/request-selectors.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { RequestContext, Filter } from '../request-context.js';
+import { isHealthPath } from '../endpoints/healthz.js';
 import { inspectedObject } from './authorize.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
 
@@ -44,7 +45,7 @@ function auditRejection(log: AuditLog, context: RequestContext): void {
   const record = new AuditRecord(auditing, info);
   context.record = record;
   context.onReply(() => {
-    log.write(record.toLine(context, 'ResponseStarted', log));
+    log.writeIfPossible(record.toLine(context, 'ResponseStarted', log));
   });
 }
 
@@ -52,12 +53,17 @@ function beginAudit(log: AuditLog, context: RequestContext): void {
   const info = auditedRequestInfo(context);
   const auditing = log.policy(context.user, info);
   if (auditing.level === 'None') return;
+  const isExempt = isMonitoring(context.info);
+  if (!isExempt) log.admit();
   const record = new AuditRecord(auditing, info);
   context.record = record;
   for (const [key, value] of Object.entries(context.authenticationAudit?.annotations ?? {}))
     record.annotate(key, value);
   const write = (stage: AuditStage): void => {
-    if (!auditing.omitted.includes(stage)) log.write(record.toLine(context, stage, log));
+    if (auditing.omitted.includes(stage)) return;
+    const line = record.toLine(context, stage, log);
+    if (isExempt) log.writeIfPossible(line);
+    else log.write(line);
   };
   write('RequestReceived');
   // Wait for the handler too, so that a client cannot hide the outcome by disconnecting.
@@ -69,6 +75,9 @@ function beginAudit(log: AuditLog, context: RequestContext): void {
       write('ResponseStarted');
     });
 }
+
+/** A stalled log must not get the server restarted, or hide the metrics that report the stall. */
+const isMonitoring = ({ path }: RequestInfo): boolean => isHealthPath(path) || path === '/metrics';
 
 /**
  * Treats a list that selects one name, or a history request, as a read of that object. Otherwise a

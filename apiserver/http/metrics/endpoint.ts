@@ -1,5 +1,6 @@
 // Serves /metrics in the Prometheus text format, under upstream's metric names. The values are
 // counted elsewhere, so counting does not depend on this lazily loaded module.
+import type { AuditLog } from '../audit/audit-log.js';
 import {
   metric,
   type Labels,
@@ -35,7 +36,7 @@ export interface MetricsDeps {
   readonly store: KeyValueStore;
   /** Returns the number of stored objects by `plural.group`. */
   readonly storedObjects: () => Promise<ReadonlyMap<string, number>>;
-  readonly auditDropped: () => number;
+  readonly auditLog: Pick<AuditLog, 'dropped' | 'rejected'> | undefined;
   readonly authMetrics: () => readonly MetricSource[];
   /** The response of /version. */
   readonly version: Readonly<Record<string, string>>;
@@ -186,7 +187,7 @@ function buildFamilies({ version, featureGates }: MetricsDeps): MetricFamily[] {
   ];
 }
 
-function requestFamilies({ requests, auditDropped }: MetricsDeps): MetricFamily[] {
+function requestFamilies({ requests, auditLog }: MetricsDeps): MetricFamily[] {
   return [
     metric(
       'gauge',
@@ -216,7 +217,13 @@ function requestFamilies({ requests, auditDropped }: MetricsDeps): MetricFamily[
       'counter',
       'apiserver_audit_error_total',
       'Number of audit events that could not be written.',
-      auditDropped(),
+      auditLog?.dropped ?? 0,
+    ),
+    metric(
+      'counter',
+      'apiserver_audit_requests_rejected_total',
+      'Number of requests that were refused because the audit log was stalled.',
+      auditLog?.rejected ?? 0,
     ),
   ];
 }

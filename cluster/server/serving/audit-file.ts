@@ -1,5 +1,4 @@
 // Opens the audit log, on a file or stdout, and loads the audit policy.
-import { createWriteStream } from 'node:fs';
 import type { Config } from '../../flags/config.js';
 import { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
 import {
@@ -21,21 +20,8 @@ const drainTimeoutMs = 300;
 
 /** The log is closed when the server stops. */
 export async function openAuditLog(
-  config: Config,
-  context: ServerContext,
-): Promise<AuditLog | undefined> {
-  const log = await createAuditLog(config, context);
-  if (log === undefined) return undefined;
-  context.lifetime.defer(async () => {
-    await keepProcessAlive(Promise.race([log.settled(), sleep(systemClock, drainTimeoutMs)]));
-    await log.close();
-  });
-  return log;
-}
-
-async function createAuditLog(
   { audit: { path, policyFile, rotation } }: Config,
-  { clock, log: logger }: Pick<ServerContext, 'clock' | 'log'>,
+  { clock, lifetime, log: logger }: ServerContext,
 ): Promise<AuditLog | undefined> {
   // An invalid policy fails startup even if no audit log is configured.
   const policy =
@@ -47,18 +33,23 @@ async function createAuditLog(
           }),
         );
   if (path === undefined) return undefined;
-  if (path === '-') return new AuditLog(createWriteStream('', { fd: 1, autoClose: false }), policy);
-  try {
-    const file = await RotatingLogFile.open(path, rotation, clock);
-    const log = new AuditLog(file, policy);
-    file.onFailure = (error) => {
-      logger('background task failed', { task: 'write the audit log' }, error);
-    };
-    file.onLinesDropped = (lines) => {
-      log.dropped += lines;
-    };
-    return log;
-  } catch (error) {
+  const file = await RotatingLogFile.open(path, rotation, clock).catch((error: unknown) => {
     throw flagFileError('audit-log-path', path, error);
-  }
+  });
+  const log = new AuditLog(file, policy);
+  log.onRejected = () => {
+    logger('requests are refused because the audit log is stalled', { file: path });
+  };
+  file.onFailure = (error) => {
+    logger('background task failed', { task: 'write the audit log' }, error);
+  };
+  file.onLinesDropped = (lines) => {
+    logger('audit events were lost at shutdown', { file: path, events: String(lines) });
+  };
+  lifetime.defer(async () => {
+    await keepProcessAlive(Promise.race([log.settled(), sleep(systemClock, drainTimeoutMs)]));
+    file.stopRetrying();
+    await keepProcessAlive(log.close());
+  });
+  return log;
 }

@@ -207,7 +207,7 @@ function metricsDeps(handlerDeps: HandlerDeps): MetricsDeps {
     flowControl: handlerDeps.flowControl,
     store: apiDeps.store,
     storedObjects: () => countObjects(apiDeps),
-    auditDropped: () => handlerDeps.auditLog?.dropped ?? 0,
+    auditLog: handlerDeps.auditLog,
     authMetrics: () => [
       ...handlerDeps.authenticators.metrics(),
       ...handlerDeps.authorizationMetrics(),

@@ -1,55 +1,54 @@
 // A log file that is rotated by size to names such as `audit-2026-01-02T03-04-05.678.log`. Backups
-// are pruned by count and age. Names and rules follow kube-apiserver's audit log.
-import { createReadStream, createWriteStream, existsSync } from 'node:fs';
-import { open, readdir, rename, rm, type FileHandle } from 'node:fs/promises';
+// are pruned by count and age. Names and rules follow kube-apiserver's audit log. A write that fails,
+// as on a full disk, is retried, so lines wait in the stream's buffer instead of being lost.
+import { createReadStream, createWriteStream, existsSync, write } from 'node:fs';
+import { open, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { dayMs } from '../../../runtime/time/time-units.js';
 import type { AuditRotation } from '../../flags/audit-flags.js';
-import type { Clock } from '../../../runtime/time/clock.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.js';
 
 type Chunks = readonly { readonly chunk: Buffer }[];
 
+const maxRetryDelayMs = 500;
+
 export class RotatingLogFile extends Writable {
-  /**
-   * Called with the number of lines that could not be written, for example on a full disk. Later
-   * lines are still attempted.
-   */
+  /** Called with the number of lines that could not be written after `stopRetrying`. */
   onLinesDropped: (lines: number) => void = () => undefined;
   /** Called when a write fails, or the compression or pruning of backups. */
   onFailure: (error: unknown) => void = () => undefined;
   readonly #path: string;
   readonly #rotation: AuditRotation;
-  readonly #clock: Pick<Clock, 'now'>;
+  readonly #clock: Clock;
   /** Undefined if no file is open. The next write opens one. */
-  #file: FileHandle | undefined;
+  #file: OpenedFile | undefined;
+  #isRetrying = true;
   #size: number;
   /** Serializes the compression and pruning of backups in the background. */
   #cleanup = Promise.resolve();
 
-  private constructor(
-    path: string,
-    rotation: AuditRotation,
-    clock: Pick<Clock, 'now'>,
-    opened: OpenedFile,
-  ) {
+  private constructor(path: string, rotation: AuditRotation, clock: Clock, opened: OpenedFile) {
     super({ decodeStrings: true });
     this.#path = path;
-    this.#rotation = rotation;
+    // A pipe or a device would lose its reader if it were renamed.
+    this.#rotation = opened.isRegular ? rotation : { ...rotation, maxBytes: Infinity };
     this.#clock = clock;
-    this.#file = opened.file;
+    this.#file = opened;
     this.#size = opened.size;
   }
 
-  /** Appends to an existing file. Rejects with the system error. */
-  static async open(
-    path: string,
-    rotation: AuditRotation,
-    clock: Pick<Clock, 'now'>,
-  ): Promise<RotatingLogFile> {
+  /** Appends to an existing file, or to stdout for `-`. Rejects with the system error. */
+  static async open(path: string, rotation: AuditRotation, clock: Clock): Promise<RotatingLogFile> {
     return new RotatingLogFile(path, rotation, clock, await openForAppend(path));
+  }
+
+  /** Makes a failed write final, so that the stream can end while the disk is full. */
+  stopRetrying(): void {
+    this.#isRetrying = false;
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: Done): void {
@@ -57,14 +56,9 @@ export class RotatingLogFile extends Writable {
   }
 
   override _writev(chunks: Chunks, done: Done): void {
-    this.#append(chunks)
-      .catch((error: unknown) => {
-        this.onFailure(error);
-        this.onLinesDropped(chunks.length);
-      })
-      .then(() => {
-        done();
-      }, done);
+    this.#append(chunks).then(() => {
+      done();
+    }, done);
   }
 
   override _final(done: Done): void {
@@ -92,12 +86,30 @@ export class RotatingLogFile extends Writable {
 
   async #writeBatch(chunks: readonly Buffer[]): Promise<void> {
     if (chunks.length === 0) return;
-    this.#file ??= (await openForAppend(this.#path)).file;
-    await this.#file.appendFile(Buffer.concat(chunks));
+    let rest = Buffer.concat(chunks);
+    let delayMs = 1;
+    while (rest.length > 0) {
+      try {
+        this.#file ??= await openForAppend(this.#path);
+        const { bytesWritten } = await this.#file.write(rest);
+        rest = rest.subarray(bytesWritten);
+        delayMs = 1;
+      } catch (error) {
+        // EAGAIN means only that the reader of stdout is behind.
+        const isBehind = error instanceof Error && 'code' in error && error.code === 'EAGAIN';
+        if (!isBehind) this.onFailure(error);
+        if (!isBehind && !this.#isRetrying) {
+          this.onLinesDropped(rest.toString('latin1').split('\n').length - 1);
+          return;
+        }
+        await sleep(this.#clock, delayMs);
+        delayMs = Math.min(2 * delayMs, maxRetryDelayMs);
+      }
+    }
   }
 
   async #rotate(): Promise<void> {
-    await this.#file?.close();
+    await this.#file?.close().catch(this.onFailure);
     this.#file = undefined;
     this.#size = 0;
     let timeMs = this.#clock.now();
@@ -136,13 +148,29 @@ type Done = (error?: Error | null) => void;
 const fileMode = 0o600;
 
 interface OpenedFile {
-  readonly file: FileHandle;
   readonly size: number;
+  readonly isRegular: boolean;
+  write(bytes: Buffer): Promise<{ readonly bytesWritten: number }>;
+  close(): Promise<void>;
 }
 
+const stdout: OpenedFile = {
+  size: 0,
+  isRegular: false,
+  write: (bytes) => promisify(write)(1, bytes),
+  close: () => Promise.resolve(),
+};
+
 async function openForAppend(path: string): Promise<OpenedFile> {
+  if (path === '-') return stdout;
   const file = await open(path, 'a', fileMode);
-  return { file, size: (await file.stat()).size };
+  const stats = await file.stat();
+  return {
+    size: stats.size,
+    isRegular: stats.isFile(),
+    write: (bytes) => file.write(bytes),
+    close: () => file.close(),
+  };
 }
 
 function backupPath(path: string, timeMs: number): string {

@@ -65,18 +65,21 @@ it('gives events within one millisecond increasing timestamps', () => {
   ]);
 });
 
-it('drops and counts events once more than 16 MiB are queued', () => {
-  const log = new AuditLog(new Writable({ decodeStrings: false, write() {} }));
-  const states = Array.from({ length: 4 }, () => {
-    log.write('x'.repeat(8 * 2 ** 20));
-    return [log.maxObjectChars, log.dropped];
-  });
-  expect(states).toEqual([
-    [Infinity, 0],
-    [8192, 0],
-    [8192, 0],
-    [8192, 1],
-  ]);
+it('refuses requests above 16 MiB, and drops only the events that bypass the refusal', () => {
+  const sink = new Writable({ decodeStrings: false, write() {} });
+  const log = new AuditLog(sink);
+  const line = 'x'.repeat(8 * 2 ** 20);
+  log.write(line);
+  expect(log.maxObjectChars).toBe(Infinity);
+  log.write(line);
+  log.admit();
+  log.write('x');
+  expect(() => log.admit()).toThrow('the audit log is stalled');
+  log.writeIfPossible(line);
+  log.writeIfPossible('dropped');
+  log.write(line);
+  expect(sink.writableLength).toBe(4 * line.length + 1);
+  expect([log.maxObjectChars, log.rejected, log.dropped]).toEqual([8192, 1, 1]);
 });
 
 it('counts the event whose write fails and those after it, and still closes', async () => {

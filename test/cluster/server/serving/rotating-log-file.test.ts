@@ -1,11 +1,12 @@
 // Tests log rotation by size, and removal of old files by count and age.
-import { mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { RotatingLogFile } from '../../../../cluster/server/serving/rotating-log-file.js';
 import type { AuditRotation } from '../../../../cluster/flags/audit-flags.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 
 const dayMs = 24 * 3600 * 1000;
 const all: AuditRotation = { maxBytes: 10, maxBackups: 0, maxAgeDays: 0, isCompressed: false };
@@ -69,20 +70,31 @@ it('removes backups beyond the count and age limits, but no unrelated files', as
   ]);
 });
 
-it('reports lost lines and keeps writing', async () => {
-  const path = join(tempDir, 'audit.log');
-  const file = await RotatingLogFile.open(path, all, { now: () => nowMs });
+async function openUnwritable() {
+  const file = await RotatingLogFile.open(join(tempDir, 'audit.log'), all, systemClock);
   const lost: number[] = [];
   file.onLinesDropped = (lines) => lost.push(lines);
-  const put = (line: string) => new Promise((resolve) => file.write(`${line}\n`, resolve));
-  await put('first one');
-  await rename(tempDir, `${tempDir}-away`);
-  await put('second one');
-  await rename(`${tempDir}-away`, tempDir);
-  await put('third one');
+  await new Promise((resolve) => file.write('first one\n', resolve));
+  await rm(tempDir, { recursive: true });
+  const failed = new Promise((resolve) => (file.onFailure = resolve));
+  file.write('second one\n');
+  expect(await failed).toMatchObject({ code: 'ENOENT' });
+  return { file, lost };
+}
+
+it('keeps a line that cannot be written until it can', async () => {
+  const { file, lost } = await openUnwritable();
+  await mkdir(tempDir);
   await new Promise((resolve) => file.end(resolve));
+  expect([await read('audit.log'), lost]).toEqual(['second one\n', []]);
+});
+
+it('reports the lost lines and ends once it may not retry', async () => {
+  const { file, lost } = await openUnwritable();
+  file.stopRetrying();
+  await new Promise((resolve) => file.end(resolve));
+  await mkdir(tempDir);
   expect(lost).toEqual([1]);
-  expect(await read('audit.log')).toBe('third one\n');
 });
 
 it('compresses rotated files', async () => {
