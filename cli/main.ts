@@ -2,15 +2,16 @@
 // The CLI entry point. The build makes it CommonJS, which saves the start of Node.js's ES module
 // loader, so it has no top-level await.
 import { isServerCommand } from './command-name.js';
-import { embeddedStoreVariable } from './envtest/embedded-store.js';
+import { embeddedStoreVariable, hasEtcdVariables } from './envtest/embedded-store.js';
 import { loadBundle } from './process/load-bundle.js';
 
 const exitGraceMs = 1000;
 
 async function main(argv: readonly string[]): Promise<void> {
-  if (argv[0] === 'etcd' && process.env[embeddedStoreVariable] === 'true') {
+  const { env } = process;
+  if (argv[0] === 'etcd' && env[embeddedStoreVariable] === 'true' && !hasEtcdVariables(env)) {
     const { runEtcdPlaceholder } = await import('./envtest/etcd-placeholder.js');
-    if ((await runEtcdPlaceholder(argv.slice(1), process.env)) === 'stopped') process.exit(0);
+    if ((await runEtcdPlaceholder(argv.slice(1))) === 'stopped') process.exit(0);
   }
   // The transpiled sources that tests run have no bundle beside them.
   const { program } = loadBundle(argv) ?? (await import('./program.js'));

@@ -92,6 +92,8 @@ export async function run(
     server.failed.catch(exitAfterStoreFailure),
   ]);
   await server.drain();
+  // A forced exit would lose the data that is being saved. A second signal still forces one.
+  if (beforeMemoryStoreCloses) await keepProcessAlive(server.stop());
   await stopWithTimeout(async () => {
     await server.stop();
     // An unresponsive trace collector must not delay shutdown.

@@ -32,7 +32,7 @@ const scriptHeader = '#!/bin/sh\n# Written by frontdesk envtest-assets.\n';
 
 export const envtestAssetsFlags = {
   'embedded-store': switchFlag(
-    "Keep the data in kube-apiserver's memory, which saves CPU time. While it runs, other clients of etcd get an error.",
+    "Keep the data in kube-apiserver's memory, which saves CPU time. A second kube-apiserver cannot start while it runs.",
   ),
   'kubernetes-version': {
     ...kubernetesVersionFlag,

@@ -5,10 +5,17 @@ import { connect, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import type { EtcdConfig } from '../../cluster/flags/etcd-config.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
-import { partSuffix, type Member } from '../../store/index.js';
+import {
+  partSuffix,
+  startEtcdApi,
+  type EtcdApiOptions,
+  type EtcdServer,
+  type Member,
+} from '../../store/index.js';
 import {
   claimedMessage,
   claimPath,
+  listenRequest,
   loopbackUrl,
   memberPathIn,
   storeFileIn,
@@ -21,11 +28,19 @@ const claimTimeoutMs = 10_000;
 export class StoreClaim {
   readonly etcdStopped: Promise<unknown>;
   readonly #dataDir: string;
+  readonly #connection: Socket;
+  readonly #listenRequested: Promise<unknown>;
+  #etcdApi: Promise<EtcdServer> | undefined;
   #isUsed = false;
+  #isSaving = false;
 
-  private constructor(dataDir: string, connection: Socket) {
+  private constructor(dataDir: string, connection: Socket, response: string) {
     this.#dataDir = dataDir;
+    this.#connection = connection;
     this.etcdStopped = new Promise((resolve) => connection.once('close', resolve));
+    this.#listenRequested = response.endsWith(listenRequest)
+      ? Promise.resolve()
+      : new Promise((resolve) => connection.once('data', resolve));
   }
 
   /**
@@ -40,11 +55,11 @@ export class StoreClaim {
     const connection = connect(Number(port), host);
     connection.write(`POST ${claimPath} HTTP/1.1\r\nHost: ${host}\r\nContent-Length: 0\r\n\r\n`);
     const response = await readResponse(connection);
-    const quotedDir = /^HTTP\/1\.1 200 .*\r\n\r\n\{"dataDir":(".*")\}\n$/s.exec(response)?.[1];
+    const quotedDir = /^HTTP\/1\.1 200 .*\r\n\r\n\{"dataDir":(".*")\}\n/s.exec(response)?.[1];
     const dataDir = quotedDir === undefined ? undefined : String(JSON.parse(quotedDir));
     // The file shows that the placeholder shares this file system.
     if (dataDir !== undefined && storeFileState(dataDir) === 'claimed')
-      return new StoreClaim(dataDir, connection.unref());
+      return new StoreClaim(dataDir, connection.unref(), response);
     connection.destroy();
     if (response.startsWith('HTTP/1.1 409 '))
       throw new UsageError(`--etcd-servers: ${claimedMessage}`);
@@ -56,11 +71,26 @@ export class StoreClaim {
     this.#isUsed = true;
   }
 
+  /** Serves the etcd API once the placeholder has a client. Rejects if it cannot listen. */
+  async serveEtcdClients(
+    member: Member,
+    options: Omit<EtcdApiOptions, 'listenClientUrls'>,
+  ): Promise<void> {
+    await this.#listenRequested;
+    if (this.#isSaving) return;
+    this.#etcdApi = startEtcdApi(member, { ...options, listenClientUrls: ['http://127.0.0.1:0'] });
+    const [url = ''] = (await this.#etcdApi).urls;
+    this.#connection.write(new URL(url).port);
+  }
+
   /**
    * Leaves the data for the next client of etcd. This runs at the end of every suite, and few need
    * it, so it skips the digest and the fsync of `saveSnapshot`.
    */
   async save(member: Member): Promise<void> {
+    this.#isSaving = true;
+    // A write that etcd's clients saw succeed must be in the snapshot.
+    await (await this.#etcdApi?.catch(() => undefined))?.close(0);
     const file = storeFileIn(this.#dataDir);
     // envtest deletes the directory when it stops etcd.
     if (!existsSync(file)) return;

@@ -8,6 +8,7 @@ import {
   blockOtherEtcds,
   claimedMessage,
   claimPath,
+  listenRequest,
   loopbackUrl,
   memberPathIn,
   storeFileIn,
@@ -35,9 +36,9 @@ interface PlaceholderSettings {
  */
 export async function runEtcdPlaceholder(
   args: readonly string[],
-  env: NodeJS.ProcessEnv,
+  hasFlagVariables = false,
 ): Promise<'stopped' | 'needs-etcd'> {
-  const settings = readSettings(args, env);
+  const settings = hasFlagVariables ? undefined : readSettings(args);
   if (settings === undefined) {
     process.stderr.write(`etcd: ${noEffectMessage}\n`);
     return 'needs-etcd';
@@ -60,25 +61,27 @@ export async function runEtcdPlaceholder(
       server.close();
       done('needs-etcd');
     };
+    let claim: Claim | undefined;
+    const onClaim = (connection: Socket): void => {
+      claim = new Claim(connection);
+    };
+    const serve = async (socket: Socket, firstBytes: Buffer): Promise<void> => {
+      if (classify(firstBytes) === 'other' && (await claim?.forward(socket, firstBytes))) return;
+      if (server.listening && respond(socket, firstBytes, settings.dataDir, onClaim)) return;
+      if (server.listening) handOver();
+      forward(socket, firstBytes, settings);
+    };
     server.on('connection', (socket) => {
       // A client disconnect is not a server error.
       socket.on('error', () => undefined);
-      socket.once('data', (firstBytes: Buffer) => {
-        if (server.listening && respond(socket, firstBytes, settings.dataDir)) return;
-        if (server.listening) handOver();
-        forward(socket.pause(), firstBytes, settings);
-      });
+      socket.once('data', (firstBytes: Buffer) => void serve(socket.pause(), firstBytes));
     });
   });
 }
 
 /** Returns undefined if the suite has configured etcd, or its directory has data. */
-function readSettings(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
-): PlaceholderSettings | undefined {
+function readSettings(args: readonly string[]): PlaceholderSettings | undefined {
   if (!args.every((arg) => envtestFlag.test(arg))) return undefined;
-  if (Object.keys(env).some((name) => name.startsWith('ETCD_'))) return undefined;
   const valueOf = (prefix: string): string =>
     args.findLast((arg) => arg.startsWith(prefix))?.slice(prefix.length) ?? '';
   const [, host, port] = loopbackUrl.exec(valueOf('--listen-client-urls=')) ?? [];
@@ -88,23 +91,76 @@ function readSettings(
   return { host, port: Number(port), dataDir: resolve(dataDir) };
 }
 
-/** Returns false if only the full etcd can respond. */
-function respond(socket: Socket, firstBytes: Buffer, dataDir: string): boolean {
+/** The connection to the API server that has claimed the store. */
+class Claim {
+  readonly #connection: Socket;
+  readonly #closed: Promise<undefined>;
+  #port: Promise<number> | undefined;
+
+  constructor(connection: Socket) {
+    this.#connection = connection;
+    this.#closed = new Promise((done) => {
+      connection.once('close', () => {
+        done(undefined);
+      });
+    });
+  }
+
+  /** Connects a client to the API server's store. Returns false once that server has exited. */
+  async forward(client: Socket, firstBytes: Buffer): Promise<boolean> {
+    this.#port ??= this.#requestPort();
+    const port = await Promise.race([this.#closed, this.#port]);
+    if (port === undefined) return false;
+    const store = connect({ host: '127.0.0.1', port, noDelay: true });
+    try {
+      await once(store, 'connect');
+    } catch {
+      // The API server has stopped listening, and is saving the data.
+      await this.#closed;
+      return false;
+    }
+    join(client, firstBytes, store);
+    return true;
+  }
+
+  #requestPort(): Promise<number> {
+    this.#connection.write(listenRequest);
+    return new Promise((done) => {
+      this.#connection.once('data', (text: Buffer) => {
+        done(Number(text.toString()));
+      });
+    });
+  }
+}
+
+function classify(firstBytes: Buffer): 'health' | 'claim' | 'other' {
   const [method, target] = firstBytes.toString('latin1').split(/[ ?]/, 2);
-  const isClaim = method === 'POST' && target === claimPath;
+  if (method === 'GET' && target === '/health') return 'health';
+  return method === 'POST' && target === claimPath ? 'claim' : 'other';
+}
+
+/** Returns false if only the full etcd can respond. */
+function respond(
+  socket: Socket,
+  firstBytes: Buffer,
+  dataDir: string,
+  onClaim: (connection: Socket) => void,
+): boolean {
+  const request = classify(firstBytes);
   const state = storeFileState(dataDir);
-  if (method === 'GET' && target === '/health') {
-    socket.end(httpResponse('200 OK', { health: 'true', reason: '' }));
-  } else if (state === 'absent' && isClaim) {
+  if (request === 'health') {
+    socket.resume().end(httpResponse('200 OK', { health: 'true', reason: '' }));
+  } else if (state === 'absent' && request === 'claim') {
     writeFileSync(storeFileIn(dataDir), '', { mode: 0o600 });
     blockOtherEtcds(dataDir);
-    socket.write(httpResponse('200 OK', { dataDir }));
+    socket.resume().write(httpResponse('200 OK', { dataDir }));
+    onClaim(socket);
   } else if (state === 'claimed') {
     process.stderr.write(`etcd: refused a client: ${claimedMessage}\n`);
     const body = { error: claimedMessage, code: failedPrecondition, message: claimedMessage };
     // The preface of HTTP/2 starts with this method.
-    if (method === 'PRI') void refuseGrpcCalls(socket.pause(), firstBytes);
-    else socket.end(httpResponse('409 Conflict', body));
+    if (firstBytes.toString('latin1').startsWith('PRI ')) void refuseGrpcCalls(socket, firstBytes);
+    else socket.resume().end(httpResponse('409 Conflict', body));
   } else return false;
   return true;
 }
@@ -138,9 +194,13 @@ function forward(client: Socket, firstBytes: Buffer, address: PlaceholderSetting
     if (!client.destroyed) setTimeout(forward, reconnectMs, client, firstBytes, address).unref();
   };
   etcd.once('error', retry).once('connect', () => {
-    etcd.off('error', retry).on('error', () => client.destroy());
-    client.once('close', () => etcd.destroy());
-    etcd.write(firstBytes);
-    client.setNoDelay().pipe(etcd).pipe(client);
+    join(client, firstBytes, etcd.off('error', retry));
   });
+}
+
+function join(client: Socket, firstBytes: Buffer, store: Socket): void {
+  store.on('error', () => client.destroy());
+  client.once('close', () => store.destroy());
+  store.write(firstBytes);
+  client.setNoDelay().pipe(store).pipe(client);
 }

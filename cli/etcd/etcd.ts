@@ -16,10 +16,17 @@ import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor
 import { describeFailure } from '../../client/describe-failure.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
+import { embeddedStoreVariable, hasEtcdVariables } from '../envtest/embedded-store.js';
 import { restoreEmbeddedStore } from '../envtest/restore-store.js';
 import { clusterLogLine } from './cluster-log.js';
 import { EtcdLog, type LogFields } from './log.js';
-import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
+import {
+  FlagError,
+  hasFlagVariables,
+  readSettings,
+  type EtcdSettings,
+  type LogSettings,
+} from './settings.js';
 import { versionText } from './version.js';
 import { createRepeatLimiter } from '../../runtime/concurrency/repeat-limiter.js';
 import { monitorMemory } from '../../runtime/memory/memory-monitor.js';
@@ -28,9 +35,15 @@ import type { Memory } from '../../runtime/memory/memory.js';
 const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
 export async function etcd(argv: readonly string[]): Promise<number> {
+  const { env } = process;
+  // Without such variables, main.ts has already run the placeholder.
+  if (env[embeddedStoreVariable] === 'true' && hasEtcdVariables(env)) {
+    const { runEtcdPlaceholder } = await import('../envtest/etcd-placeholder.js');
+    if ((await runEtcdPlaceholder(argv, hasFlagVariables(env))) === 'stopped') process.exit(0);
+  }
   let settings: EtcdSettings | undefined;
   try {
-    settings = readSettings(argv, process.env);
+    settings = readSettings(argv, env);
   } catch (error) {
     return reportFlagError(error);
   }

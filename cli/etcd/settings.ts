@@ -55,6 +55,12 @@ type Values = FlagValues<typeof supportedFlags>;
 
 export const allFlags = { ...supportedFlags, ...unsupportedFlags };
 
+/** Returns true if a variable sets a flag. Others, such as ETCD_VERSION, change nothing. */
+export function hasFlagVariables(env: Environment): boolean {
+  const variables = etcdVariables(env);
+  return Object.keys(allFlags).some((name) => variableOf(name) in variables);
+}
+
 /** Returns undefined for --version. Throws FlagError or UsageError. */
 export function readSettings(argv: readonly string[], env: Environment): EtcdSettings | undefined {
   const variables = etcdVariables(env);

@@ -1,8 +1,10 @@
 // `frontdesk kube-apiserver` runs the API server against an external etcd, with kube-apiserver's
 // flags and exit codes and without a data directory. A wrapper script, such as the one that
 // `envtest-assets` writes, can replace kube-apiserver in test harnesses.
+import assert from 'node:assert/strict';
 import { UsageError, type Config, type ProcessConfig } from '../../cluster/flags/config.js';
 import { fillCertDir } from '../../cluster/server/certs/cert-dir.js';
+import type { RunningServer } from '../../cluster/server/server.js';
 import { defaultRelease } from '../../apiserver/releases/release.js';
 import { StoreClaim } from '../envtest/claim-store.js';
 import { embeddedStoreVariable } from '../envtest/embedded-store.js';
@@ -39,11 +41,23 @@ async function runWithEmbeddedStore(
   const embeddedConfig = { ...config, etcd: undefined, inMemory: true };
   let failureCode: number | undefined;
   const beforeReady = (
-    _server: unknown,
+    { memoryStore, memory }: RunningServer,
     stopping: AbortSignal,
     stop: () => void,
   ): Promise<void> => {
     claim.markUsed();
+    assert(memoryStore !== undefined);
+    const report = (error: unknown): void => {
+      logLine('etcd client request failed', {}, error);
+    };
+    const { maxRequestBytes } = config.store;
+    // A failure to listen ends the process, as any unhandled rejection does.
+    void claim.serveEtcdClients(memoryStore, {
+      maxRequestBytes,
+      memory,
+      random: Math.random,
+      report,
+    });
     // A test of an etcd outage would pass wrongly if the server kept working.
     void claim.etcdStopped.then(() => {
       if (stopping.aborted) return;

@@ -1,6 +1,7 @@
 // Shutdown triggers of a server process, and the handling of uncaught errors.
 import { Socket } from 'node:net';
 import { UsageError, type ExitWith } from '../../cluster/flags/config.js';
+import { logLine } from '../output/stderr-log.js';
 import { areAllRunning, findAncestorPids } from './parent-pids.js';
 import { isMemoryMonitorWarning } from '../../runtime/memory/process-memory.js';
 
@@ -89,7 +90,11 @@ function openStdinPipe(): Socket {
  * while it transfers its leadership.
  */
 export async function stopWithTimeout(stop: () => Promise<void>, electionMs = 0): Promise<void> {
-  const killTimer = setTimeout(() => process.exit(1), Math.max(shutdownTimeoutMs, 3 * electionMs));
+  const timeoutMs = Math.max(shutdownTimeoutMs, 3 * electionMs);
+  const killTimer = setTimeout(() => {
+    logLine('shutdown timed out', { timeoutMs: String(timeoutMs) });
+    process.exit(1);
+  }, timeoutMs);
   await stop();
   clearTimeout(killTimer);
 }

@@ -47,6 +47,7 @@ export const logMessages = {
   'stopping because standard input was closed': 'info',
   'stopping because etcd has stopped': 'error',
   'shutdown delay started': 'info',
+  'shutdown timed out': 'error',
   'failed to reopen etcd listener': 'error',
   'issuer cannot be reached': 'warn',
   'etcd client request failed': 'error',

@@ -29,7 +29,9 @@ import {
 } from '../test-controls/settle.js';
 import type { ApiDeps } from '../../apiserver/api-deps.js';
 
-export interface RunningServer extends TestSupport, ConsoleHost {
+export interface RunningServer extends TestSupport, ConsoleHost, Pick<ServerContext, 'memory'> {
+  /** The store, if it is in this server's memory. */
+  readonly memoryStore: ServerContext['inMemory'];
   readonly url: string;
   /** The path of the admin kubeconfig, or undefined if none was written. */
   readonly kubeconfigPath: string | undefined;
@@ -109,6 +111,8 @@ export function createRunningServer(
   return {
     ...testSupport,
     ...consoleHost,
+    memory: context.memory,
+    memoryStore: context.inMemory,
     url: served.url,
     kubeconfigPath,
     kubeconfigs,

@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { connectEtcd } from '../../../store/index.js';
+import { connectEtcd, partSuffix } from '../../../store/index.js';
 import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { program } from '../../support/program.js';
@@ -127,18 +127,28 @@ afterEach(async () => {
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
 describe('while the API server has the data', () => {
-  it('refuses clients of etcd and further API servers, and names the option', async () => {
+  it('gives clients of etcd the same store, and keeps their writes after it stops', async () => {
+    const etcd = await startEtcd(embedded);
+    const server = await startApiServer(embedded, etcd);
+    await server.create();
+    expect(await readThroughGateway(etcd)).toMatchObject({ count: '1' });
+    const extension = await startApiServer(plain, etcd, '--etcd-prefix=/extension');
+    const created = await extension.create();
+    expect([created, hasOwnStore(etcd)]).toMatchObject([{ kind: 'ConfigMap' }, false]);
+    expect(await server.stop()).toBe(0);
+    // The extension reconnects, which starts the full etcd.
+    await until(() => hasOwnStore(etcd));
+    await etcd.untilHealthy(async () => (await fetch(`${etcd.url}/health`)).ok);
+    expect(await readThroughGateway(etcd)).toMatchObject({ count: '1' });
+    await until(async () => isDeepStrictEqual(await extension.get(), created));
+  });
+
+  it('refuses a further API server, and names the option', async () => {
     const etcd = await startEtcd(embedded);
     const server = await startApiServer(embedded, etcd);
     const created = await server.create();
-    expect(await readThroughGateway(etcd)).toMatchObject({
-      message: expect.stringContaining(advice) as unknown,
-    });
-    await expect(connectEtcd({ endpoints: [etcd.url] })).rejects.toThrow(advice);
-    for (const assets of [embedded, plain]) {
-      const second = await startApiServer(assets, etcd);
-      expect([await second.exited, second.stderr]).toEqual([1, expect.stringContaining(advice)]);
-    }
+    const second = await startApiServer(embedded, etcd);
+    expect([await second.exited, second.stderr]).toEqual([1, expect.stringContaining(advice)]);
     expect(await server.get()).toEqual(created);
     expect([await server.stop(), await etcd.stop()]).toEqual([0, 0]);
     expect(hasOwnStore(etcd)).toBe(false);
@@ -165,6 +175,19 @@ describe('while the API server has the data', () => {
     expect(await server.stop()).toBe(1);
     const next = await startApiServer(plain, await startEtcd(plain, etcd.dataDir));
     expect(await next.get()).toEqual(created);
+  });
+
+  it('saves the data after a stall that outlasts the shutdown timeout', async () => {
+    const etcd = await startEtcd(embedded);
+    const server = await startApiServer(embedded, etcd);
+    await server.create();
+    // The save cannot open this pipe until it has a reader.
+    const part = join(etcd.dataDir, `embedded-store.db${partSuffix}`);
+    await promisify(execFile)('mkfifo', [part]);
+    const stopped = server.stop();
+    await sleep(5500);
+    expect(await readFile(part, 'latin1')).toContain(key.toString());
+    expect(await stopped).toBe(0);
   });
 
   it('does not disturb a parallel suite, with or without the option', async () => {
@@ -195,9 +218,13 @@ describe('after the API server', () => {
     expect([await second.stop(), await etcd.stop()]).toEqual([0, 0]);
   });
 
-  it('was killed, refuses the next one and an etcd on the same directory', async () => {
+  it('was killed, refuses clients, the next one and an etcd on the same directory', async () => {
     const etcd = await startEtcd(embedded);
     await (await startApiServer(embedded, etcd)).stop('SIGKILL');
+    expect(await readThroughGateway(etcd)).toMatchObject({
+      message: expect.stringContaining(advice) as unknown,
+    });
+    await expect(connectEtcd({ endpoints: [etcd.url] })).rejects.toThrow(advice);
     const server = await startApiServer(embedded, etcd);
     expect([await server.exited, server.stderr]).toEqual([1, expect.stringContaining(advice)]);
     await etcd.stop();
@@ -304,6 +331,13 @@ it.each<[string, () => Promise<[Etcd, string]>]>([
   const [etcd, assets] = await prepare();
   await (await startApiServer(assets, etcd)).create();
   expect(await readThroughGateway(etcd)).toMatchObject({ count: '1' });
+});
+
+it('embeds the store despite ETCD_* variables that set no flag', async () => {
+  const variables = { ETCD_VERSION: 'v3.6.5', ETCD_DOWNLOAD_URL: 'none', ETCD_NAME: '' };
+  const etcd = await startEtcd(embedded, undefined, { variables });
+  const created = await (await startApiServer(embedded, etcd)).create();
+  expect([created, hasOwnStore(etcd)]).toMatchObject([{ kind: 'ConfigMap' }, false]);
 });
 
 it('starts the full etcd with the quota of ETCD_QUOTA_BACKEND_BYTES', async () => {
