@@ -116,6 +116,7 @@ export const kubeApiserverFlags: FlagTable = unsetIfEmpty({
     help: 'The same as --kubernetes-version, as RELEASE or kube=RELEASE.',
     parse: (text) => parseRelease(text.replace(/^kube=/, '')),
   },
+  'allow-privileged': { ...asSwitch(flags['allow-privileged']), default: 'false' },
   controllers: { ...flags.controllers, default: defaultControllers },
   'tracing-config-file': processFlags['tracing-config-file'],
 });

@@ -20,6 +20,15 @@ it.each([
   );
 });
 
+it.each([
+  [[], false],
+  [['--allow-privileged'], true],
+  [['--allow-privileged=true'], true],
+])('with the flags %j, privileged containers are allowed: %s', (flags, expected) => {
+  const config = readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags]);
+  expect(config.allowPrivileged).toBe(expected);
+});
+
 it('--proxy-client-cert-file turns on aggregation', () => {
   const etcdServers = '--etcd-servers=http://127.0.0.1:2379';
   const files = ['--proxy-client-cert-file=proxy.crt', '--proxy-client-key-file=proxy.key'];
