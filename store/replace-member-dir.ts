@@ -90,6 +90,8 @@ function rejectOtherDisk(dataDir: string): void {
     // On an overlay file system, a file reports the device of its layer.
     if (stats?.isDirectory() && stats.dev !== dev)
       throw otherDiskError(dataDir, `${path} is a mount point`);
+    // The embedded store of envtest leaves a plain file, below which lstat fails.
+    if (name === 'member' && stats?.isFile()) return;
   }
 }
 
