@@ -19,8 +19,8 @@ MEMBER is leader, follower or a name such as member-1.
   slow-disk MEMBER...   Add 400 ms to each of the member's log writes.
   limit-space           Defragment, and set a low quota that works as in etcd.
   heal [MEMBER...]      Undo these faults, by default for all members. Start a member that
-                        etcdctl has added again. Without MEMBER, also replace removed members,
-                        which erases their old stores, and remove added ones that cannot start.
+                        etcdctl has added again. Without MEMBER, also undo hold, replace removed
+                        members (erasing their stores), and remove added ones that cannot start.
   hold STAGE            Hold the next write before admission, transaction, disk or followers.
   release               Let a held write continue.
   compact               Discard the history before the current revision.

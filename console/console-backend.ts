@@ -25,7 +25,7 @@ import { describeStoredBytes } from './stored-bytes.js';
 import type { ConsoleStore } from './stored-value.js';
 import { Membership } from './membership.js';
 import { readMonitor } from './monitor.js';
-import { describeStray, isStray } from './lessons/stray-member.js';
+import { describeStray, isStray } from './stray-member.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;

@@ -273,6 +273,14 @@ export class ControlCommands {
       this.#disarm('disk');
       confirmations.push('Canceled the planned cut-off.');
     }
+    if (this.#armed.size > 0) {
+      this.disarmAll();
+      confirmations.push('Removed the breakpoints.');
+    }
+    if (this.hasPausedWrite) {
+      this.#release('');
+      confirmations.push('Released the write.');
+    }
     if (this.#isLagging) {
       this.#isLagging = false;
       this.#broadcast({ type: 'lag', ms: 0 });

@@ -20,11 +20,12 @@ import { findModelPackage } from './model-package.mjs';
 import { fromRoot, sourceDirectories } from './project.mjs';
 import { runIfNeeded, runStep } from './run-step.mjs';
 
-/** The rest of the playground runs only in a browser. */
+/** The playground's page runs only in a browser. */
 const transpiledDirectories = [
   ...sourceDirectories,
   'playground/shell',
   'playground/cluster',
+  'playground/node',
   'test',
 ];
 

@@ -1,6 +1,7 @@
-import { exists, isDeleted } from './conditions.js';
+import { exists, isAbsent } from './conditions.js';
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
+import { created, deleted, readKey, request, responded } from './results.js';
 
 export const whatIsStored: Lesson = {
   title: 'What is stored',
@@ -12,22 +13,23 @@ export const whatIsStored: Lesson = {
     {
       instruction: `Start with a read. List the [namespaces](${links.namespace}), the named groups that objects are organized in.`,
       command: 'kubectl get namespaces',
-      completesOn: { type: 'response', verb: 'list', plural: 'namespaces', code: 200 },
+      result: [responded(200, request('list', 'namespaces'))],
       explanation:
         'Each namespace is one key in the store. frontdesk creates these four in one write, so they share a number, the revision. kube-apiserver writes each separately. A read changes nothing. Commands use the namespace `default`, unless you add `-n NAME`.',
     },
     {
       instruction: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the key-value store, which has one row per key.`,
       command: 'kubectl create configmap notes --from-literal=day=monday',
-      effect: exists('configmaps/notes'),
+      requires: [isAbsent('configmaps/notes')],
+      result: [created('configmaps/notes')],
       explanation:
         'The object is stored under one key: `/registry/configmaps/default/notes`. After the prefix come the resource (the type of object), the namespace and the name. The dot on its row is your write.',
     },
     {
       instruction: 'Read the key from the store.',
       command: 'frontdesk inspect /registry/configmaps/default/notes -o pretty',
-      completesOn: { type: 'key-read', object: 'configmaps/notes' },
-      needs: [2],
+      requires: [exists('configmaps/notes')],
+      result: [readKey('configmaps/notes')],
       explanation: `The value is the object as JSON, shown here as YAML and without its \`managedFields\`, which a later lesson explains. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
       etcdctl: {
         purpose: 'The client of etcd, etcdctl, reads the same key:',
@@ -42,7 +44,8 @@ export const whatIsStored: Lesson = {
         answer: 0,
       },
       command: 'kubectl delete configmap notes',
-      effect: isDeleted('configmaps/notes'),
+      requires: [exists('configmaps/notes')],
+      result: [deleted('configmaps/notes')],
       explanation:
         'The key is deleted, but the store keeps its history. Drag the console’s timeline to the right to see the key at an earlier revision.',
       etcdctl: {

@@ -1,6 +1,10 @@
-import { exists, isHealed, lostQuorum, nameInUse } from './conditions.js';
-import type { Lesson } from './lesson.js';
+import { exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.js';
+import type { Lesson, Observation } from './lesson.js';
 import { links } from './links.js';
+import { became, created, reached, restarted } from './results.js';
+
+const isFollowerAgain: Observation = ({ first, cluster }) =>
+  first.type === 'state' && cluster.wasLeader(first.member) && cluster.leader.name !== first.member;
 
 export const leaderElection: Lesson = {
   title: 'Leader election',
@@ -10,12 +14,13 @@ export const leaderElection: Lesson = {
   introduction:
     'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. A follower that gets a write forwards it to the leader. The console shows each member’s role and its term, a numbered period with at most one leader. Each heartbeat resets a follower’s election timer, which appears as a bar when they stop.',
   needs: 'members',
+  requires: [hasThreeMembers],
   steps: [
     {
       instruction: 'Write while all three members are up.',
       command: 'kubectl create configmap before',
-      completesOn: { type: 'put', plural: 'configmaps' },
-      effect: exists('configmaps/before'),
+      requires: [isAbsent('configmaps/before', 'configmaps/after')],
+      result: [created('configmaps/before')],
       explanation: 'The entry is committed: the leader and at least one follower have it.',
       etcdctl: {
         purpose: 'To see the leader with etcdctl:',
@@ -26,12 +31,11 @@ export const leaderElection: Lesson = {
       instruction: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}). If that takes too long, the write is repeated.`,
       command:
         'frontdesk learn kill leader && kubectl create configmap after || kubectl create configmap after',
-      completesOn: [
-        { type: 'member', state: 'down', wasLeader: true },
-        { type: 'put', plural: 'configmaps' },
+      requires: [isAbsent('configmaps/after')],
+      result: [
+        became('down', 'leader'),
+        reached(exists('configmaps/after'), hasFaults('killed member')),
       ],
-      effect: (cluster) => cluster.isFormerLeaderDown && cluster.objects.has('configmaps/after'),
-      obstacles: [lostQuorum, nameInUse('after')],
       explanation:
         'Scroll up to the crash. After it, one follower reached its `election timeout`. It first asked whether it could win (`pre-vote?`). Then it raised its term and asked for the real vote (`vote?`). With its own vote and one more, it became the leader, and started its term with an empty entry. A write waits three seconds for a leader, and then fails with 503. Yours got `201 Created` after the election.',
     },
@@ -44,7 +48,8 @@ export const leaderElection: Lesson = {
       },
       command: 'frontdesk learn heal',
       control: { type: 'heal', member: 'all' },
-      effect: isHealed,
+      faults: ['killed member'],
+      result: [restarted, isFollowerAgain],
       explanation:
         'It learns of the newer term, follows that term’s leader, and receives the entries that it missed. Click an `append` to see why it was accepted or refused. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
     },
@@ -55,6 +60,4 @@ export const leaderElection: Lesson = {
     'etcd elects its leader in the same way. By default, it sends a heartbeat every 100 ms and has an election timeout of one second. Requests can time out during an election, so clients retry.',
   experiments: ['split-vote', 'empty-entry'],
   cleanup: 'kubectl delete configmap before after --ignore-not-found',
-  abort: 'frontdesk learn heal',
-  undo: [{ type: 'heal', member: 'all' }],
 };

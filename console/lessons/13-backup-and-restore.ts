@@ -1,6 +1,14 @@
-import { exists, isDeleted } from './conditions.js';
-import type { Lesson } from './lesson.js';
+import { exists, isAbsent, isInSnapshot } from './conditions.js';
+import type { Lesson, Observation } from './lesson.js';
 import { links } from './links.js';
+import { became, created, deleted, reported, request, responded } from './results.js';
+
+const treasure = 'configmaps/treasure';
+
+const isTreasureRestored: Observation = ({ cluster }) => {
+  const { version, createRevision } = cluster.objectOf(treasure);
+  return version > 0 && createRevision <= cluster.restoredRevision;
+};
 
 export const backupAndRestore: Lesson = {
   title: 'Backup and restore',
@@ -13,14 +21,15 @@ export const backupAndRestore: Lesson = {
     {
       instruction: 'Create an object that you would not want to lose.',
       command: 'kubectl create configmap treasure --from-literal=gold=100',
-      effect: exists('configmaps/treasure'),
+      requires: [isAbsent(treasure)],
+      result: [created(treasure)],
       explanation: 'The write is replicated to the members.',
     },
     {
       instruction: 'Save a snapshot.',
       command: 'frontdesk snapshot save backup.db',
-      completesOn: { type: 'snapshot' },
-      needs: [1],
+      requires: [exists(treasure)],
+      result: [reported('snapshot')],
       explanation: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
       etcdctl: {
         purpose: 'On a real cluster, you will use etcdctl for this. It also works with frontdesk:',
@@ -30,39 +39,29 @@ export const backupAndRestore: Lesson = {
     {
       instruction: 'Now delete the object, as if by mistake.',
       command: 'kubectl delete configmap treasure',
-      effect: isDeleted('configmaps/treasure'),
-      needs: [2],
+      requires: [exists(treasure), isInSnapshot(treasure, 'after')],
+      result: [deleted(treasure)],
       explanation: 'The deletion is replicated like any other write.',
     },
     {
       instruction:
         'Restore the snapshot. All members stop, rebuild their data from the file, and restart. This takes several seconds.',
       prediction: {
-        question: 'At which revision will the store continue?',
-        choices: [
-          'At the revision of the snapshot.',
-          'At a higher revision than ever before.',
-          'At revision 1.',
-        ],
+        question: 'What happens to the Raft log?',
+        choices: ['It continues, with the restore as its next entry.', 'It starts again.'],
         answer: 1,
       },
       command: 'frontdesk learn restore backup.db',
-      completesOn: { type: 'restored' },
-      needs: [2, 3],
+      requires: [isAbsent(treasure), isInSnapshot(treasure, 'before')],
+      result: [became('down'), reported('restored'), isTreasureRestored],
       explanation:
-        'The cluster runs with the data from the snapshot, so the deletion is undone. The revision jumps ahead on purpose, so that clients never see a revision number reused for different data. The Raft log and its term start again from low numbers, because the restored members form a new cluster.',
+        'The cluster runs with the data from the snapshot, so the deletion is undone. The Raft log and its term start again from low numbers, because the restored members form a new cluster. `frontdesk learn restore` also makes the revision jump ahead, so that clients never see a number reused for different data. `etcdutl` does that only on request.',
     },
     {
       instruction: 'Check that the object is back.',
       command: 'kubectl get configmap treasure -o yaml',
-      completesOn: {
-        type: 'response',
-        verb: 'get',
-        plural: 'configmaps',
-        name: 'treasure',
-        code: 200,
-      },
-      needs: [4],
+      requires: [exists(treasure)],
+      result: [responded(200, request('get', treasure))],
       explanation: 'It is back. Any write that was made after the snapshot is lost.',
     },
   ],

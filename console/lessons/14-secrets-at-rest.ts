@@ -1,6 +1,21 @@
-import { exists, isDeleted } from './conditions.js';
+import {
+  condition,
+  encryptionIsOff,
+  exists,
+  hasHistory,
+  isAbsent,
+  isInSnapshot,
+} from './conditions.js';
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
+import { created, deleted, readKey, reported, typed } from './results.js';
+
+const login = 'secrets/login';
+
+const isUnencrypted = condition(
+  (cluster) => cluster.objectOf(login).summary !== 'encrypted',
+  'The Secret was stored encrypted.',
+);
 
 export const secretsAtRest: Lesson = {
   title: 'Secrets in the store and in backups',
@@ -11,37 +26,39 @@ export const secretsAtRest: Lesson = {
   needs: 'members',
   steps: [
     {
-      instruction:
-        'Create a Secret. If you have turned encryption on, run `frontdesk learn stop-encryption` first.',
+      instruction: 'Create a Secret.',
       command: 'kubectl create secret generic login --from-literal=password=swordfish',
-      effect: exists('secrets/login'),
+      requires: [encryptionIsOff, isAbsent(login)],
+      result: [created(login)],
       explanation: 'Like any other object, it is one key in the store.',
     },
     {
       instruction: 'Read that key.',
       command: 'frontdesk inspect /registry/secrets/default/login -o pretty',
-      completesOn: { type: 'key-read', object: 'secrets/login' },
-      needs: [1],
+      requires: [exists(login), isUnencrypted],
+      result: [readKey(login)],
       explanation:
-        'The password is stored as `c3dvcmRmaXNo`. That is base64, a way to write any bytes as text.',
+        'The password is stored in base64, a way to write any bytes as text. In it, `swordfish` is `c3dvcmRmaXNo`.',
     },
     {
       instruction: 'Take the password from the stored value, and decode it.',
       command: 'echo c3dvcmRmaXNo | base64 -d',
+      result: [typed],
       explanation:
         'You needed no encryption key to get `swordfish` back. base64 is not encryption.',
     },
     {
       instruction: 'Delete the Secret.',
       command: 'kubectl delete secret login',
-      effect: isDeleted('secrets/login'),
+      requires: [exists(login)],
+      result: [deleted(login)],
       explanation: '`kubectl get` no longer finds it.',
     },
     {
       instruction: 'Save a backup now.',
       command: 'frontdesk snapshot save backup.db',
-      completesOn: { type: 'snapshot' },
-      needs: [4],
+      requires: [isAbsent(login), hasHistory(login)],
+      result: [reported('snapshot')],
       explanation: 'The file has the whole store, as it is after the deletion.',
     },
     {
@@ -52,7 +69,8 @@ export const secretsAtRest: Lesson = {
         answer: 2,
       },
       command: `grep -ao '"password":"[^"]*"' backup.db`,
-      needs: [5],
+      requires: [isAbsent(login), isUnencrypted, hasHistory(login), isInSnapshot(login, 'after')],
+      result: [typed],
       explanation:
         'A snapshot includes the history since the last compaction. Reading the file takes no credentials and no running cluster.',
     },
@@ -62,5 +80,5 @@ export const secretsAtRest: Lesson = {
   realCluster:
     'By default, etcd holds the plain bytes `swordfish`, without even base64. The lesson “Encryption at rest” encrypts them.',
   cleanup: 'rm -f backup.db',
-  abort: 'kubectl delete secret login --ignore-not-found',
+  abort: 'frontdesk learn stop-encryption; kubectl delete secret login --ignore-not-found',
 };

@@ -1,43 +1,23 @@
-import type { ListedMember } from '../events.js';
 import type { ClusterState } from './cluster-state.js';
-import { lostQuorum, nameInUse } from './conditions.js';
-import type { Effect, Lesson, Obstacle } from './lesson.js';
+import { condition, hasThreeMembers, isAbsent } from './conditions.js';
+import type { Condition, Lesson } from './lesson.js';
 import { links } from './links.js';
-import { describeStray, isStray } from './stray-member.js';
+import { created, reached, typed, typedAndFailed } from './results.js';
 
 const findId = '$(etcdctl member list | grep member-3 | cut -d, -f1)';
 
-const findMember = ({ members }: ClusterState): ListedMember | undefined =>
-  members.find(({ name }) => name === 'member-3');
-
-function findReplacement(cluster: ClusterState): ListedMember | undefined {
-  const member = findMember(cluster);
-  return member && cluster.hasJoinedAsLearner(member) ? member : undefined;
+function describeMember({ members }: ClusterState): string {
+  const member = members.find(({ name }) => name === 'member-3');
+  if (member === undefined) return 'not in the member list';
+  return `${member.hasStarted ? 'a started' : 'an unstarted'} ${member.isLearner ? 'learner' : 'voter'}`;
 }
 
-const isVoter: Effect = (cluster) => {
-  const member = findMember(cluster);
-  return member?.hasStarted === true && !member.isLearner;
-};
+const memberIs =
+  (needed: string): Condition =>
+  (cluster) =>
+    describeMember(cluster) === needed ? [] : [`\`member-3\` is ${describeMember(cluster)}.`];
 
-const strayMember: Obstacle = ({ members }) => {
-  const stray = members.find(isStray);
-  return (
-    stray && {
-      problem: `${describeStray(stray)} Remove it first:`,
-      command: `etcdctl member remove ${stray.id}`,
-    }
-  );
-};
-
-const addedAsVoter: Obstacle = (cluster) => {
-  const member = findMember(cluster);
-  if (member === undefined || member.hasStarted || member.isLearner) return undefined;
-  return {
-    problem: 'member-3 is a voter, because it was added without --learner. Remove it first:',
-    command: `etcdctl member remove ${member.id}`,
-  };
-};
+const isKilled = condition((cluster) => cluster.stateOf('member-3') === 'down', '`member-3` runs.');
 
 export const replaceAMember: Lesson = {
   title: 'Replace a member',
@@ -47,11 +27,13 @@ export const replaceAMember: Lesson = {
   introduction: `A member that has lost its disk has forgotten its log and its votes, so it must join as a [new member](${links.reconfiguration}). The table at the bottom of the console shows the member list. This lesson needs etcd’s client, \`etcdctl\`.`,
   needs: 'members',
   monitor: { type: 'members' },
-  variables: (cluster) => ({ url: cluster.peerUrlOf('member-3') }),
+  requires: [hasThreeMembers],
   steps: [
     {
       instruction: 'Look up the peer URL of `member-3`, the address at which the others reach it.',
       command: "url=$(etcdctl member list | grep member-3 | cut -d, -f4 | tr -d ' '); echo $url",
+      requires: [isAbsent('configmaps/two-voters')],
+      result: [typed],
       explanation:
         'Its replacement will take the same address, which the member list no longer has after the removal.',
     },
@@ -59,8 +41,7 @@ export const replaceAMember: Lesson = {
       instruction:
         'Kill the member, and assume that its disk is gone. The pause allows for an election, during which a change of the list would time out.',
       command: 'frontdesk learn kill member-3 && sleep 4',
-      effect: (cluster) => cluster.stateOf('member-3') === 'down',
-      obstacles: [lostQuorum, strayMember],
+      result: [reached(isKilled)],
       explanation:
         'It is still listed as a voter, a member that votes in elections and counts toward commits. A quorum is a majority of the listed voters, whether they run or not.',
     },
@@ -72,8 +53,9 @@ export const replaceAMember: Lesson = {
         answer: 1,
       },
       command: 'etcdctl member add member-4 --peer-urls=http://127.0.0.1:2384',
-      needs: [2],
-      obstacles: [lostQuorum, strayMember],
+      faults: ['killed member'],
+      requires: [isKilled],
+      result: [typedAndFailed],
       explanation:
         'Only two voters run, so the cluster would stop until the new one had joined. After a typo in its URL, there would be no quorum to undo the change. That is why the store refuses with `unhealthy cluster`.',
     },
@@ -81,9 +63,8 @@ export const replaceAMember: Lesson = {
       instruction:
         'Remove the lost member instead. The part in parentheses finds its ID, which you can also copy from the table.',
       command: `etcdctl member remove ${findId}`,
-      effect: (cluster) => cluster.members.length > 0 && !isVoter(cluster),
-      needs: [2],
-      obstacles: [lostQuorum, strayMember],
+      requires: [isKilled],
+      result: [reached(memberIs('not in the member list'))],
       explanation:
         'The change was committed through the log, like a write. A quorum is now two of two, and both run.',
     },
@@ -91,26 +72,25 @@ export const replaceAMember: Lesson = {
       instruction:
         'Add the replacement as a learner: a member that receives the log, but has no vote. If you get `unhealthy cluster`, repeat it after five seconds.',
       command: 'etcdctl member add member-3 --learner --peer-urls=$url',
-      effect: (cluster) => findReplacement(cluster) !== undefined,
-      needs: [4],
-      obstacles: [strayMember, addedAsVoter],
+      faults: ['removed member'],
+      result: [reached(memberIs('an unstarted learner'))],
       explanation:
         'It has a new ID. The quorum is still two of two, so a learner that never starts does no harm, and you can remove it again.',
     },
     {
       instruction: 'Start the new member, with an empty disk.',
       command: 'frontdesk learn heal member-3',
-      effect: (cluster) => findReplacement(cluster)?.hasStarted === true,
-      needs: [5],
+      faults: ['new member'],
+      requires: [memberIs('an unstarted learner')],
+      result: [reached(memberIs('a started learner'))],
       explanation:
         'It refused the leader’s first append, because its empty log lacks the earlier entries. This leader then sent a snapshot of all the data, which takes minutes in a large cluster. etcd sends one only if it has already discarded those entries, so a young cluster sends its log instead.',
     },
     {
       instruction: 'Write while it is a learner.',
       command: 'kubectl create configmap two-voters',
-      completesOn: { type: 'put', plural: 'configmaps' },
-      needs: [6],
-      obstacles: [nameInUse('two-voters')],
+      requires: [memberIs('a started learner'), isAbsent('configmaps/two-voters')],
+      result: [created('configmaps/two-voters')],
       explanation:
         'A learner gets the entry too, but its acknowledgment does not count. Until it is promoted, a commit needs both voters.',
     },
@@ -118,8 +98,8 @@ export const replaceAMember: Lesson = {
       instruction:
         'Promote it to a voter. The leader refuses that until the learner has caught up.',
       command: `etcdctl member promote ${findId}`,
-      effect: isVoter,
-      needs: [6],
+      requires: [memberIs('a started learner')],
+      result: [reached(memberIs('a started voter'))],
       explanation: 'A quorum is two of three, so the cluster tolerates a failure again.',
     },
   ],
@@ -128,6 +108,4 @@ export const replaceAMember: Lesson = {
   realCluster:
     'Run `etcdctl member remove ID` and `etcdctl member add NAME --learner --peer-urls=URL`. Start etcd with an empty data directory and the variables that this prints, and run `etcdctl member promote ID`. With frontdesk’s own store, `frontdesk serve --join` with the lost member’s `--name` does all of that.',
   cleanup: 'kubectl delete configmap two-voters --ignore-not-found',
-  abort: 'frontdesk learn heal',
-  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -1,6 +1,7 @@
-import { exists, isDeleted, isUpdated } from './conditions.js';
+import { controllersAreStopped, exists, isAbsent } from './conditions.js';
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
+import { created, reached, request, responded, wrote } from './results.js';
 
 export const onePodOneKey: Lesson = {
   title: 'One Pod, one key',
@@ -8,11 +9,14 @@ export const onePodOneKey: Lesson = {
   focus: 'api-server',
   goal: 'See how create, update, list and delete requests map to keys.',
   introduction: `A [Pod](${links.pod}) is an object that describes one or more containers that run together. Before the API server stores a Pod, it checks who sent the request (authentication) and whether that user may make it (authorization).`,
+  needs: 'controls',
+  requires: [controllersAreStopped],
   steps: [
     {
       instruction: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run demo --image=nginx',
-      effect: exists('pods/demo'),
+      requires: [isAbsent('pods/demo')],
+      result: [created('pods/demo')],
       explanation: `Click the Pod’s row to see the stored value, and then close it. Its colors show which step added each field. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. A later lesson starts the scheduler, which does that.`,
     },
     {
@@ -27,22 +31,16 @@ export const onePodOneKey: Lesson = {
         answer: 2,
       },
       command: 'kubectl label pod demo color=blue && frontdesk log pod/demo --limit 1',
-      effect: isUpdated('pods/demo'),
-      needs: [1],
+      requires: [exists('pods/demo', { version: 1 })],
+      result: [wrote('pods/demo', { version: 2 }, ({ verb }) => verb !== 'delete')],
       explanation:
-        'The terminal shows that only the label is new. But the store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row now has two dots.',
+        'The log lists only the fields that have changed. But the store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row has another dot.',
     },
     {
       instruction: 'List the Pods.',
       command: 'kubectl get pods',
-      completesOn: {
-        type: 'response',
-        verb: 'list',
-        plural: 'pods',
-        namespace: ['default', ''],
-        code: 200,
-      },
-      needs: [1],
+      requires: [exists('pods/demo')],
+      result: [responded(200, request('list', 'pods'))],
       explanation:
         'Keys are sorted, and the key of every Pod in this namespace starts with `/registry/pods/default/`. A list is therefore a range read of the keys with that prefix.',
       etcdctl: {
@@ -53,7 +51,8 @@ export const onePodOneKey: Lesson = {
     {
       instruction: 'Delete the Pod.',
       command: 'kubectl delete pod demo',
-      effect: isDeleted('pods/demo'),
+      requires: [exists('pods/demo', { summary: 'nginx' })],
+      result: [wrote('pods/demo', { field: 'deletionTimestamp' }), reached(isAbsent('pods/demo'))],
       explanation:
         'The Pod was marked with a `deletionTimestamp`. No node was running it, so the next revision deleted its key.',
     },
@@ -62,5 +61,5 @@ export const onePodOneKey: Lesson = {
     'A write passes authentication, authorization, admission and validation before it is stored. An update replaces the whole value, and a list reads a range of keys.',
   realCluster:
     'The scheduler assigns the Pod to a node, where an agent called the kubelet starts its containers. A deleted Pod keeps its key while the containers shut down.',
-  abort: 'kubectl delete pod demo --ignore-not-found',
+  abort: 'frontdesk learn stop-controllers; kubectl delete pod demo --ignore-not-found --force',
 };

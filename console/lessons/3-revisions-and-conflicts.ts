@@ -1,16 +1,17 @@
-import { alreadyUpdated, exists, isUpdated, obstacleAfter } from './conditions.js';
-import type { Lesson } from './lesson.js';
+import { exists, hasHistory, isAbsent, type Content } from './conditions.js';
+import type { Lesson, Observation } from './lesson.js';
 import { links } from './links.js';
+import { readHistory, request, responded, typed, wrote } from './results.js';
 
-const goToRevision = 'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))"';
+const price = 'configmaps/price';
 
-const readsThePresent = obstacleAfter(
-  { type: 'response', verb: 'get', name: 'price', isPast: false },
-  {
-    problem: 'That was the current value. Point this terminal at the earlier revision first:',
-    command: goToRevision,
-  },
-);
+/** Each write raises the price by one. */
+const atPrice = (version: number): Content => ({ version, summary: `apple: ${version}` });
+
+const readFirstVersion: Observation = (observed) => {
+  const prefix = `/at/${observed.cluster.objectOf(price).createRevision}/`;
+  return responded(200, ({ path, name }) => path.startsWith(prefix) && name === 'price')(observed);
+};
 
 export const revisionsAndConflicts: Lesson = {
   title: 'Revisions and conflicts',
@@ -22,24 +23,24 @@ export const revisionsAndConflicts: Lesson = {
     {
       instruction: 'Create a ConfigMap that holds a price.',
       command: 'kubectl create configmap price --from-literal=apple=1',
-      effect: exists('configmaps/price'),
+      requires: [isAbsent(price)],
+      result: [wrote(price, atPrice(1))],
       explanation: 'Next, you play two clients that both update it.',
     },
     {
       instruction: 'As the first client, save a copy to a file.',
       command:
         'kubectl get configmap price -o yaml > price.yaml && grep resourceVersion price.yaml',
-      // A request does not tell whether its response is saved, and `kubectl patch` also sends a GET.
-      needs: [1],
-      obstacles: [alreadyUpdated('price')],
+      requires: [exists(price, atPrice(1))],
+      result: [typed],
       explanation:
         'The `resourceVersion` in the file is the revision above the key’s dot. It identifies the version that you read.',
     },
     {
       instruction: 'As the second client, change the price.',
       command: `kubectl patch configmap price -p '{"data":{"apple":"2"}}'`,
-      effect: isUpdated('configmaps/price'),
-      needs: [1, 2],
+      requires: [exists(price, atPrice(1))],
+      result: [wrote(price, atPrice(2))],
       explanation: 'The object has a new resourceVersion, so the copy in `price.yaml` is stale.',
     },
     {
@@ -54,58 +55,54 @@ export const revisionsAndConflicts: Lesson = {
         answer: 2,
       },
       command: 'kubectl replace -f price.yaml',
-      completesOn: { type: 'response', verb: 'update', plural: 'configmaps', code: 409 },
-      needs: [2, 3],
+      requires: [exists(price, atPrice(2))],
+      result: [responded(409, request('update', price))],
       explanation:
         'The API server responds with `409 Conflict`, because the resourceVersion in the file is not the current one. Accepting the copy would have undone the other change.',
     },
     {
       instruction: 'Retry: read the current object, change it, and write it back.',
       command: `kubectl get configmap price -o yaml | sed 's/"2"/"3"/' | kubectl replace -f -`,
-      effect: isUpdated('configmaps/price', 2),
-      needs: [3],
+      requires: [exists(price, atPrice(2))],
+      result: [wrote(price, atPrice(3))],
       explanation: `The update succeeds. [Controllers](${links.controller}), the programs that keep a cluster in the state that its objects describe, also read again and retry after a conflict.`,
     },
     {
       instruction: 'The store keeps earlier revisions. List the changes to the object.',
       command: 'frontdesk log configmap/price',
-      completesOn: { type: 'history-read', object: 'configmaps/price' },
-      needs: [5],
-      explanation: 'There are three revisions, one for each dot. The rejected write left none.',
+      requires: [exists(price, atPrice(3)), hasHistory(price)],
+      result: [readHistory(price)],
+      explanation:
+        'Your ConfigMap has three revisions, one for each dot. The rejected write left none.',
     },
     {
       instruction: 'Find out which change set each line.',
       command: 'frontdesk blame configmap/price',
-      completesOn: { type: 'history-read', object: 'configmaps/price' },
-      needs: [5],
+      requires: [exists(price, atPrice(3)), hasHistory(price)],
+      result: [typed],
       explanation:
-        'The price comes from the last revision, and the name from the first. Each line also names its field manager, the client that set it.',
+        'Each line names the revision that last changed it, and its field manager, the client that set it. The name comes from the first revision.',
     },
     {
       instruction: 'Point this terminal at the revision in `price.yaml`.',
-      command: goToRevision,
-      needs: [2],
+      command: 'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))"',
+      requires: [exists(price, atPrice(3)), hasHistory(price)],
+      result: [typed],
       explanation: 'Until you return, your commands see the cluster as it was at that revision.',
     },
     {
       instruction: 'Read the object as it was then.',
       command: 'kubectl get configmap price -o yaml',
-      completesOn: {
-        type: 'response',
-        verb: 'get',
-        plural: 'configmaps',
-        name: 'price',
-        code: 200,
-        isPast: true,
-      },
-      needs: [8],
-      obstacles: [readsThePresent],
+      requires: [exists(price, atPrice(3)), hasHistory(price)],
+      result: [readFirstVersion],
       explanation:
-        '`kubectl` prints the old price, 1, from the key’s first dot. The current value, which the console shows, is unchanged: this view of the past is read-only.',
+        'The API server returned the old price, 1, from the key’s first dot. The current value, which the console shows, is unchanged: this view of the past is read-only.',
     },
     {
       instruction: 'Return to the present.',
       command: 'eval "$(frontdesk at now)"',
+      requires: [exists(price, atPrice(3))],
+      result: [typed],
       explanation: 'Your commands see the price 3 again. Reading the history changed nothing.',
     },
   ],
@@ -114,5 +111,4 @@ export const revisionsAndConflicts: Lesson = {
   realCluster:
     'Conflicts work the same way. kube-apiserver writes with an etcd transaction that compares the key’s `mod_revision` and writes only if it matches (compare-and-swap). `log`, `blame` and `at` exist only in frontdesk. With etcd, you read an earlier value with `etcdctl get --rev`.',
   cleanup: 'kubectl delete configmap price --ignore-not-found; rm -f price.yaml',
-  abort: 'eval "$(frontdesk at now)"',
 };

@@ -1,9 +1,15 @@
-import { alreadyUpdated, exists, isUpdated } from './conditions.js';
+import { exists, isAbsent } from './conditions.js';
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
+import { request, responded, typed, wrote } from './results.js';
 
 const applyRed = 'kubectl apply --server-side --field-manager=ci -f paint.yaml';
 const applyBlue = 'kubectl apply --server-side --field-manager=ops -f blue.yaml';
+
+const paint = 'configmaps/paint';
+const red = { version: 1, summary: 'color: red' };
+const byCi = request('patch', paint, 'fieldManager=ci');
+const byOps = request('patch', paint, 'fieldManager=ops');
 
 export const whatApplyStores: Lesson = {
   title: 'What apply stores',
@@ -17,13 +23,15 @@ export const whatApplyStores: Lesson = {
       instruction: 'Write the manifest of a ConfigMap to a file.',
       command:
         'kubectl create configmap paint --from-literal=color=red --dry-run=client -o yaml > paint.yaml',
+      requires: [isAbsent(paint)],
+      result: [typed],
       explanation: 'With `--dry-run=client`, nothing is stored yet.',
     },
     {
       instruction: 'Apply it as the manager `ci`.',
       command: applyRed,
-      effect: exists('configmaps/paint'),
-      needs: [1],
+      requires: [isAbsent(paint)],
+      result: [wrote(paint, red, byCi)],
       explanation:
         'The stored object has `managedFields`, which list each manager’s fields. The table at the bottom of the console shows them: `ci` owns `color`, written as `f:color`.',
     },
@@ -35,38 +43,30 @@ export const whatApplyStores: Lesson = {
         answer: 1,
       },
       command: applyRed,
-      completesOn: {
-        type: 'response',
-        verb: 'patch',
-        plural: 'configmaps',
-        name: 'paint',
-        code: 200,
-      },
-      needs: [1, 2],
-      obstacles: [alreadyUpdated('paint')],
+      requires: [exists(paint, red)],
+      result: [responded(200, (apply) => byCi(apply) && apply.written === undefined)],
       explanation:
         'The result equals the stored object, so nothing is written. The table has no new revision, and no watch gets an event.',
     },
     {
       instruction: 'Make a copy of the file with another color.',
       command: 'sed s/red/blue/ paint.yaml > blue.yaml',
-      needs: [1],
+      result: [typed],
       explanation: 'The two files now disagree about `color`.',
     },
     {
       instruction: 'Apply the copy as the manager `ops`.',
       command: applyBlue,
-      completesOn: { type: 'response', verb: 'patch', plural: 'configmaps', code: 409 },
-      needs: [2, 4],
-      obstacles: [alreadyUpdated('paint')],
+      requires: [exists(paint, red)],
+      result: [responded(409, byOps)],
       explanation:
         'The response is `409 Conflict`, because `ci` owns the field. Unlike with a stale resourceVersion, a retry fails too.',
     },
     {
       instruction: 'Take the field over with `--force-conflicts`.',
       command: `${applyBlue} --force-conflicts`,
-      effect: isUpdated('configmaps/paint'),
-      needs: [2, 4],
+      requires: [exists(paint, red)],
+      result: [wrote(paint, { summary: 'color: blue' }, byOps)],
       explanation:
         'One write changed the value and its owner. `ci` owns nothing now, so its entry is gone.',
     },

@@ -1,14 +1,14 @@
-import type { DeletionField } from '../events.js';
-import { exists, isDeleted } from './conditions.js';
-import type { Effect, Lesson } from './lesson.js';
+import { exists, hasHistory, isAbsent, type Content } from './conditions.js';
+import type { Lesson } from './lesson.js';
 import { links } from './links.js';
+import { created, deleted, reached, readHistory, typed, wrote } from './results.js';
 
 const removeFinalizer = "kubectl patch configmap parent -p 'metadata: {finalizers: null}'";
 
-const hasField =
-  (name: string, field: DeletionField): Effect =>
-  ({ objects }) =>
-    objects.get(`configmaps/${name}`)?.deletionFields?.includes(field) === true;
+const [parent, child] = ['configmaps/parent', 'configmaps/child'] as const;
+const finalized: Content = { version: 2, field: 'finalizers' };
+const owned: Content = { version: 2, field: 'ownerReferences' };
+const terminating: Content = { version: 3, field: 'deletionTimestamp' };
 
 export const whatADeletionWrites: Lesson = {
   title: 'What a deletion writes',
@@ -20,39 +20,43 @@ export const whatADeletionWrites: Lesson = {
     {
       instruction: 'Create a ConfigMap.',
       command: 'kubectl create configmap parent',
-      effect: exists('configmaps/parent'),
+      requires: [isAbsent(parent, child)],
+      result: [created(parent)],
       explanation: 'Next, you protect it from deletion.',
     },
     {
       instruction: 'Add a finalizer.',
       command: "kubectl patch configmap parent -p 'metadata: {finalizers: [example.com/cleanup]}'",
-      effect: hasField('parent', 'finalizers'),
-      needs: [1],
+      requires: [exists(parent, { version: 1 })],
+      result: [wrote(parent, finalized)],
       explanation: 'No controller handles this finalizer, so you will remove it yourself.',
     },
     {
       instruction: 'Create a second ConfigMap.',
       command: 'kubectl create configmap child',
-      effect: exists('configmaps/child'),
+      requires: [exists(parent, finalized), isAbsent(child)],
+      result: [created(child)],
       explanation: 'So far, the two are unrelated.',
     },
     {
       instruction: 'Save the unique ID of `parent` in the shell variable `uid`.',
       command: "uid=$(kubectl get configmap parent -o jsonpath='{.metadata.uid}')",
-      needs: [1],
+      requires: [exists(parent, finalized)],
+      result: [typed],
       explanation: 'A later object with the same name would get another ID.',
     },
     {
       instruction: 'Write a reference to `parent` into the variable `owner`.',
       command: 'owner="{apiVersion: v1, kind: ConfigMap, name: parent, uid: $uid}"',
-      needs: [4],
-      explanation: 'The ID ties the reference to this very object.',
+      requires: [exists(parent, finalized)],
+      result: [typed],
+      explanation: 'The ID ties a reference to one object, and not to its name.',
     },
     {
       instruction: 'Make `parent` the owner of `child`.',
       command: 'kubectl patch configmap child -p "metadata: {ownerReferences: [$owner]}"',
-      effect: hasField('child', 'ownerReferences'),
-      needs: [1, 3, 5],
+      requires: [exists(parent, finalized), exists(child, { version: 1 })],
+      result: [wrote(child, owned)],
       explanation: 'Only `child` stores this reference.',
     },
     {
@@ -63,16 +67,16 @@ export const whatADeletionWrites: Lesson = {
         answer: 1,
       },
       command: 'kubectl delete configmap parent --wait=false',
-      effect: hasField('parent', 'deletionTimestamp'),
-      needs: [2, 6],
+      requires: [exists(parent, finalized), exists(child, owned)],
+      result: [wrote(parent, terminating)],
       explanation:
         'The request succeeded, but the API server only set `deletionTimestamp`, which the console shows as Terminating. The object stays while it has a finalizer.',
     },
     {
       instruction: 'Remove the finalizer.',
       command: removeFinalizer,
-      effect: isDeleted('configmaps/parent', 'configmaps/child'),
-      needs: [6, 7],
+      requires: [exists(parent, terminating), exists(child, owned)],
+      result: [deleted(parent), reached(isAbsent(child))],
       explanation:
         'This update deleted the key. The garbage collector, a controller, then deleted `child` in a later revision, because its owner was gone.',
     },
@@ -80,8 +84,8 @@ export const whatADeletionWrites: Lesson = {
       instruction: 'List the history of `parent`.',
       command:
         'frontdesk inspect --history /registry/configmaps/default/parent --keys-only --limit 4',
-      completesOn: { type: 'history-read', object: 'configmaps/parent' },
-      needs: [8],
+      requires: [isAbsent(parent), hasHistory(parent)],
+      result: [readHistory(parent)],
       explanation:
         'The last entry is a tombstone: a revision without a value, drawn as a red ring. The earlier values stay until compaction.',
     },

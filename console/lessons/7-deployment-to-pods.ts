@@ -1,20 +1,34 @@
-import { exists, obstacleIf } from './conditions.js';
-import type { Effect, Lesson } from './lesson.js';
+import type { ClusterState, StoredObject } from './cluster-state.js';
+import {
+  condition,
+  controllersAreStopped,
+  controllersRun,
+  exists,
+  hasHistory,
+  isAbsent,
+} from './conditions.js';
+import type { Lesson, Observation } from './lesson.js';
 import { links } from './links.js';
+import { reached, readHistory, switchedControllers, wrote } from './results.js';
 
-const controllersRunning = obstacleIf(({ areControllersRunning }) => areControllersRunning, {
-  problem: 'The controllers are already running. Stop them first:',
-  command: 'frontdesk learn stop-controllers',
-});
+const shop = 'deployments/shop';
+const stored = { version: 1, summary: '2 × nginx, none ready' };
+const isRolledOut = exists(shop, { summary: '2 × nginx, 2 ready' });
 
-/** A Pod's third write reports it ready, and the Deployment's status is the last write of the chain. */
-const isRolledOut: Effect = ({ objects, areControllersRunning }) => {
-  const reportedAt = objects.get('deployments/shop')?.modRevision ?? 0;
-  const readyPods = [...objects].filter(
-    ([name, { version, modRevision }]) =>
-      name.startsWith('pods/shop-') && version >= 3 && modRevision < reportedAt,
+const listPods = ({ objects }: ClusterState): StoredObject[] =>
+  [...objects].flatMap(([name, pod]) =>
+    name.startsWith('pods/shop-') && pod.version > 0 ? pod : [],
   );
-  return areControllersRunning && readyPods.length >= 2;
+
+const hasNoPods = condition(
+  (cluster) => listPods(cluster).length === 0,
+  'Pods of `shop` already exist.',
+);
+
+const replacedPod: Observation = ({ first, cluster }) => {
+  const pods = listPods(cluster);
+  const deletedAt = first.type === 'changed' ? first.revision : Infinity;
+  return pods.length === 2 && pods.some(({ createRevision }) => createRevision > deletedAt);
 };
 
 export const deploymentToPods: Lesson = {
@@ -23,6 +37,7 @@ export const deploymentToPods: Lesson = {
   focus: 'controllers',
   goal: 'Follow the chain of watches and writes that one Deployment starts.',
   introduction: `A [Deployment](${links.deployment}) asks for a number of identical Pods. This cluster has one [node](${links.node}) for them. It is simulated, so no container runs. The [controllers](${links.controller}) that manage Pods have been stopped so far.`,
+  needs: 'controls',
   steps: [
     {
       instruction: 'Create a Deployment with two replicas, and list its Pods.',
@@ -33,8 +48,8 @@ export const deploymentToPods: Lesson = {
       },
       command:
         'kubectl create deployment shop --image=nginx --replicas=2 && kubectl get pods -l app=shop',
-      effect: exists('deployments/shop'),
-      obstacles: [controllersRunning],
+      requires: [controllersAreStopped, isAbsent(shop), hasNoPods],
+      result: [wrote(shop, stored)],
       explanation:
         'The API server stored one key, and did nothing else. Acting on an object is the work of controllers.',
     },
@@ -43,8 +58,8 @@ export const deploymentToPods: Lesson = {
         'Start the controllers. In the console, a dashed arrow is a watch event, and a solid arrow is the write that it caused.',
       command: 'frontdesk learn start-controllers',
       control: { type: 'controllers', isRunning: true },
-      effect: isRolledOut,
-      needs: [1],
+      requires: [controllersAreStopped, exists(shop, stored)],
+      result: [switchedControllers(true), reached(isRolledOut)],
       explanation:
         'The Deployment controller created a ReplicaSet, which keeps a number of Pods in existence. The ReplicaSet controller created the Pods, the scheduler assigned each to the node, and the node’s kubelet reported them ready. Point at a column to read its cause again.',
     },
@@ -52,19 +67,16 @@ export const deploymentToPods: Lesson = {
       instruction:
         'List the changes to the Deployment, oldest first, with their writers and the number of ready Pods.',
       command: "frontdesk log --reverse deployment/shop | grep -E '^revision|readyReplicas'",
-      completesOn: { type: 'history-read', object: 'deployments/shop' },
-      needs: [2],
+      requires: [isRolledOut, hasHistory(shop)],
+      result: [readHistory(shop)],
       explanation:
         'You wrote `spec`, and the Deployment controller wrote `status`. Readiness traveled back along the chain: from the Pods to the ReplicaSet’s status, and from there to the Deployment’s.',
     },
     {
       instruction: 'Delete one of the Pods.',
       command: 'kubectl delete $(kubectl get pods -l app=shop -o name | head -n 1)',
-      completesOn: [
-        { type: 'put', plural: 'pods', version: 1 },
-        { type: 'put', plural: 'pods', version: 3 },
-      ],
-      needs: [2],
+      requires: [controllersRun, isRolledOut],
+      result: [wrote('pods/shop-', { field: 'deletionTimestamp' }), replacedPod],
       explanation:
         'Your request only marked the Pod for deletion, and the kubelet removed its key. The ReplicaSet controller does not count a marked Pod, so it created another at once. It compares what exists with what `spec` asks for, whatever caused the difference.',
     },
@@ -74,7 +86,6 @@ export const deploymentToPods: Lesson = {
   realCluster:
     'kube-controller-manager, kube-scheduler and each kubelet are separate processes. The kubelet pulls the image and starts the containers, and writes the Pod’s status several times on the way.',
   cleanup:
-    'kubectl delete deploy shop --cascade=foreground --wait; frontdesk learn stop-controllers',
+    'kubectl delete deploy shop --cascade=foreground --ignore-not-found; frontdesk learn stop-controllers',
   abort: 'frontdesk learn start-controllers',
-  undo: [{ type: 'controllers', isRunning: false }],
 };

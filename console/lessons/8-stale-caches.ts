@@ -1,6 +1,8 @@
-import { exists, obstacleIf } from './conditions.js';
-import type { Lesson, Obstacle } from './lesson.js';
+import type { ClusterState, ObjectName } from './cluster-state.js';
+import { condition, controllersAreStopped, hasFaults, isAbsent, isWatched } from './conditions.js';
+import type { Condition, Lesson } from './lesson.js';
 import { links } from './links.js';
+import { reached, reported, request, responded, switchedControllers } from './results.js';
 
 /**
  * Returns a shell loop that creates a Pod each time it finds none in cache.txt. Watch events are held
@@ -9,12 +11,15 @@ import { links } from './links.js';
 const controllerLoop = (prefix: string, podName: string): string =>
   `for i in 1 2 3; do grep -q ${prefix} cache.txt || kubectl run ${podName} --image=nginx; done`;
 
-/** The console's own watch is held too, so it knows only the Pods that have reached the cache. */
-const alreadyCached = (pod: string): Obstacle =>
-  obstacleIf(exists(`pods/${pod}`), {
-    problem: `The cache already has the Pod \`${pod}\`. Remove it from the store and from the cache first:`,
-    command: `frontdesk learn heal; kubectl delete pod ${pod}; sleep 1; echo > cache.txt`,
-  });
+const naivePods = ['pods/naive-1', 'pods/naive-2', 'pods/naive-3'] as const;
+
+/** The console's own watch can be held too. It then knows a new Pod only from its request. */
+const countStored = (cluster: ClusterState, names: readonly ObjectName[]): number =>
+  names.filter((name) => cluster.objectOf(name).version > 0 || cluster.hasUnreportedWrite(name))
+    .length;
+
+const hasNone = (...names: readonly ObjectName[]): Condition =>
+  condition((cluster) => countStored(cluster, names) === 0, 'The controller has already run.');
 
 export const staleCaches: Lesson = {
   title: 'Why controllers must tolerate stale caches',
@@ -28,21 +33,23 @@ export const staleCaches: Lesson = {
     {
       instruction: 'Stop the built-in controllers.',
       command: 'frontdesk learn stop-controllers',
-      // Leaving the previous lesson sends the same command, which must not complete this step.
+      requires: [isAbsent(...naivePods, 'pods/fixed')],
+      result: [switchedControllers(false)],
       explanation: 'Only your controller will write.',
     },
     {
       instruction: 'In a second terminal, start the cache. Leave the command running.',
       command: 'kubectl get pods --watch -o name | tee cache.txt',
       keepsRunning: true,
-      effect: (cluster) => cluster.isWatching('pods'),
+      requires: [controllersAreStopped],
+      result: [responded(200, request('watch', 'pods')), reached(isWatched('pods'))],
       explanation: 'The watch adds the name of each new Pod to `cache.txt`.',
     },
     {
       instruction: 'In your first terminal, hold all watch events, as an overloaded server would.',
       command: 'frontdesk learn stall-watches',
-      effect: ({ areWatchesStalled }) => areWatchesStalled,
-      needs: [2],
+      requires: [isWatched('pods')],
+      result: [reported('executed', ({ command }) => command === 'stall')],
       explanation: 'From now on, the cache learns of no change.',
     },
     {
@@ -54,9 +61,12 @@ export const staleCaches: Lesson = {
         answer: 1,
       },
       command: controllerLoop('naive', 'naive-$i'),
-      completesOn: { type: 'response', verb: 'create', plural: 'pods', code: 201, times: 3 },
-      needs: [2, 3],
-      obstacles: [alreadyCached('naive-1')],
+      faults: ['watch delay'],
+      requires: [isWatched('pods'), hasNone(...naivePods)],
+      result: [
+        ({ cluster }) => countStored(cluster, naivePods) > 0,
+        ({ cluster }) => countStored(cluster, naivePods) === 3,
+      ],
       explanation:
         'The first row, named after your client, is your controller. The first Pod was stored at once, but the cache is stale: the controller saw no Pod, and created another each time it looked.',
     },
@@ -64,25 +74,26 @@ export const staleCaches: Lesson = {
       instruction:
         'Fix the controller: give the Pod the same name every time. The cache is as stale as before.',
       command: controllerLoop('fixed', 'fixed'),
-      completesOn: { type: 'response', verb: 'create', plural: 'pods', code: 409 },
-      needs: [2, 3],
-      obstacles: [alreadyCached('fixed')],
+      requires: [isWatched('pods'), hasNone('pods/fixed')],
+      result: [
+        ({ cluster }) => countStored(cluster, ['pods/fixed']) === 1,
+        responded(409, request('create', 'pods')),
+      ],
       explanation:
         'The controller still tried three times, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one such Pod.',
     },
     {
       instruction: 'Let the watch events arrive.',
       command: 'frontdesk learn heal',
-      effect: ({ areWatchesStalled }) => !areWatchesStalled,
+      requires: [isWatched('pods')],
+      result: [reached(hasFaults())],
       explanation:
-        'The cache has caught up. Point at each column to compare the store with the cache at that time. Press Ctrl-C in the second terminal to stop the watch.',
+        'The cache has caught up. Point at each column to compare the store with the cache at that time. Then stop the watch with Ctrl-C.',
     },
   ],
   recap:
     'A cache can lack even the controller’s own last write. Make each write safe to repeat, and let the API server decide: a fixed name protects a create, and a resourceVersion protects an update.',
   realCluster:
     'Informers are such caches. The StatefulSet controller uses fixed names. The ReplicaSet controller generates names, so it counts the Pods that it expects, and creates no more until its watch has reported them.',
-  cleanup: 'kubectl delete pod fixed naive-{1..3} --ignore-not-found; rm -f cache.txt',
-  abort: 'frontdesk learn heal',
-  undo: [{ type: 'heal', member: 'all' }],
+  cleanup: 'kubectl delete pod fixed naive-{1..3} --ignore-not-found --force; rm -f cache.txt',
 };

@@ -1,17 +1,7 @@
-import { exists, lostQuorum, nameInUse, obstacleIf, isHealed } from './conditions.js';
+import { exists, hasThreeMembers, isAbsent } from './conditions.js';
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
-
-const breakpointSet = obstacleIf(({ isBreakpointSet }) => isBreakpointSet, {
-  problem: 'The next write will still be held. Make that write first:',
-  command: 'kubectl create configmap three-disks',
-  keepsRunning: true,
-});
-
-const writeHeld = obstacleIf(({ isWriteHeld }) => isWriteHeld, {
-  problem: 'A write is still held. Release it first:',
-  command: 'frontdesk learn release',
-});
+import { became, created, reported, request, responded, restarted } from './results.js';
 
 export const replicationAndQuorum: Lesson = {
   title: 'Raft: replication and quorum',
@@ -20,14 +10,15 @@ export const replicationAndQuorum: Lesson = {
   goal: 'Find out how many members can fail before writes stop.',
   introduction: `This store has three [members](${links.members}), servers that each keep a full copy of the data. They use [Raft](${links.raft}) to reach consensus, that is, to agree on one ordered log of writes. One member, the leader, copies each log entry to the others, the followers. This is replication. The leader’s new entry is committed, or final, once a quorum has it on disk. A quorum is a majority: two of three.`,
   needs: 'members',
+  requires: [hasThreeMembers],
   steps: [
     {
       instruction:
         'A write takes only milliseconds. To look at one, hold the next write just before the leader hears back from the followers.',
       command: 'frontdesk learn hold followers',
       control: { type: 'hold', breakpoint: 'followers', client: 'kubectl' },
-      effect: ({ isBreakpointSet, isWriteHeld }) => isBreakpointSet || isWriteHeld,
-      obstacles: [nameInUse('three-disks')],
+      requires: [isAbsent('configmaps/three-disks', 'configmaps/two-disks')],
+      result: [reported('armed', ({ breakpoints }) => breakpoints.includes('followers'))],
       explanation:
         'Nothing is held yet. The console has a column for each member, headed by its role and its log. Messages appear below, with time running down.',
     },
@@ -35,8 +26,9 @@ export const replicationAndQuorum: Lesson = {
       instruction: 'In a second terminal, create a ConfigMap. The command will wait.',
       command: 'kubectl create configmap three-disks',
       keepsRunning: true,
-      effect: ({ isWriteHeld }) => isWriteHeld,
-      needs: [1],
+      faults: ['breakpoint'],
+      requires: [isAbsent('configmaps/three-disks')],
+      result: [reported('armed'), reported('held', ({ breakpoint }) => breakpoint === 'followers')],
       explanation:
         'The leader sent the new entry to both followers. Each square is an entry in one member’s log, numbered by its index. All three members have it, but each follower’s `ack` (acknowledgment) is held, so the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
     },
@@ -44,9 +36,11 @@ export const replicationAndQuorum: Lesson = {
       instruction: 'Back in your first terminal, release the write.',
       command: 'frontdesk learn release',
       control: { type: 'release', id: '' },
-      completesOn: { type: 'put', plural: 'configmaps' },
-      effect: exists('configmaps/three-disks'),
-      needs: [2],
+      faults: ['held write'],
+      result: [
+        reported('executed', ({ command }) => command === 'release'),
+        responded(201, request('create', 'configmaps')),
+      ],
       explanation:
         'The acknowledgments told the leader that a quorum has the entry. It committed and applied it, told the followers (`commit`, in an empty `append`), and responded to `kubectl`. The log index differs from the revision because some entries change no key.',
       etcdctl: {
@@ -58,17 +52,18 @@ export const replicationAndQuorum: Lesson = {
       instruction: 'Kill a follower. Its process stops without a clean shutdown, as in a crash.',
       command: 'frontdesk learn kill follower',
       control: { type: 'fault', member: 'follower', fault: 'kill' },
-      effect: (cluster) => cluster.countMembers('down') >= 1,
-      obstacles: [breakpointSet, writeHeld],
+      faults: [],
+      requires: [exists('configmaps/three-disks')],
+      result: [became('down', 'follower')],
       explanation:
         'Two of the three members are up. The leader’s heartbeats to the third are lost, as the console shows with a cross.',
     },
     {
       instruction: 'Write again.',
       command: 'kubectl create configmap two-disks',
-      completesOn: { type: 'put', plural: 'configmaps' },
-      needs: [4],
-      obstacles: [lostQuorum, breakpointSet, writeHeld, nameInUse('two-disks')],
+      faults: ['killed member'],
+      requires: [isAbsent('configmaps/two-disks')],
+      result: [created('configmaps/two-disks')],
       explanation:
         'One follower acknowledged the entry. The write is committed, because two members are still a quorum. The third log lacks the entry.',
     },
@@ -76,17 +71,15 @@ export const replicationAndQuorum: Lesson = {
       instruction: 'Kill the other follower.',
       command: 'frontdesk learn kill follower',
       control: { type: 'fault', member: 'follower', fault: 'kill' },
-      effect: (cluster) => cluster.countMembers('down') >= 2,
-      needs: [4],
+      result: [became('down', 'follower')],
       explanation:
         'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it stops acting as the leader. Its requests for votes (`pre-vote?`) are lost.',
     },
     {
       instruction: 'Try another write. The response can take several seconds.',
       command: 'kubectl create configmap one-disk',
-      completesOn: { type: 'response', verb: 'create', code: { atLeast: 500 } },
-      needs: [6],
-      obstacles: [breakpointSet, writeHeld],
+      faults: ['killed member', 'killed member'],
+      result: [responded('server error', ({ verb }) => verb === 'create')],
       explanation: `The write fails, because nothing can be committed [without a quorum](${links.failures}). Only one side of a partition can have a majority, so two sides never commit conflicting writes.`,
     },
     {
@@ -97,8 +90,7 @@ export const replicationAndQuorum: Lesson = {
         answer: 1,
       },
       command: 'kubectl get configmaps',
-      completesOn: { type: 'response', verb: 'list', code: { atLeast: 500 } },
-      needs: [6],
+      result: [responded('server error', ({ verb }) => verb === 'list')],
       explanation:
         'The member has a copy of the data, but without a quorum it cannot know that the copy is current.',
     },
@@ -106,7 +98,7 @@ export const replicationAndQuorum: Lesson = {
       instruction: 'Restart both members. They take several seconds to start and elect a leader.',
       command: 'frontdesk learn heal',
       control: { type: 'heal', member: 'all' },
-      effect: isHealed,
+      result: [restarted],
       explanation:
         'As soon as a second member answers (`granted`), there is a quorum. The members elect a leader again (`elected`), and it replicates the entries that a member missed.',
     },
@@ -114,14 +106,9 @@ export const replicationAndQuorum: Lesson = {
       instruction:
         'Check which of the three writes were stored. If there is no leader yet, try again.',
       command: 'kubectl get configmaps',
-      completesOn: {
-        type: 'response',
-        verb: 'list',
-        plural: 'configmaps',
-        namespace: ['default', ''],
-        code: 200,
-      },
-      obstacles: [lostQuorum],
+      faults: [],
+      requires: [exists('configmaps/three-disks'), exists('configmaps/two-disks')],
+      result: [responded(200, request('list', 'configmaps'))],
       explanation:
         '`three-disks` and `two-disks` exist, because an acknowledged write is committed. `one-disk` may or may not exist: if it reached the log before the error, it can be committed later.',
     },
@@ -132,10 +119,4 @@ export const replicationAndQuorum: Lesson = {
     'etcd follows the same rules. Its members run on separate machines, so that the cluster survives the loss of one (high availability). Here all three share your machine.',
   experiments: ['figure-8'],
   cleanup: 'kubectl delete configmap three-disks two-disks one-disk --ignore-not-found',
-  abort: 'frontdesk learn heal',
-  undo: [
-    { type: 'unhold', breakpoint: 'followers' },
-    { type: 'release', id: '' },
-    { type: 'heal', member: 'all' },
-  ],
 };

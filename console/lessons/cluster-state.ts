@@ -1,181 +1,190 @@
-// The state of the cluster as the console's events report it. The steps of a lesson read it to find
-// out whether their effect is there, and whether their command can work.
+// The state of the cluster as the console's events report it. The preconditions and the results of
+// a lesson's steps read it.
 import type { ListedKey } from '../api-types.js';
-import type {
-  ConsoleEvent,
-  ControlCommand,
-  EventOfType,
-  KeyChange,
-  ListedMember,
-  MemberState,
-} from '../events.js';
+import type { ConsoleEvent, EventOfType, KeyChange, ListedMember, MemberState } from '../events.js';
 
 /** Names an object of the namespace `default`, such as `configmaps/notes`. */
 export type ObjectName = `${string}/${string}`;
 
-export interface StoredObject extends Pick<KeyChange, 'version' | 'deletionFields'> {
+/** A deleted object has version 0, and keeps its last summary. */
+export interface StoredObject extends Pick<KeyChange, 'version' | 'summary' | 'deletionFields'> {
   readonly createRevision: number;
   readonly modRevision: number;
 }
 
-type RequestEvent = EventOfType<'request'>;
+export interface SeenRequest extends EventOfType<'request'> {
+  /** The object that the request has written, if any. */
+  written?: ObjectName | undefined;
+  response?: EventOfType<'response'>;
+}
 
-/** The maximum number of open requests to track. The oldest are dropped first. */
-const maxOpenRequests = 1000;
+const memberFaults = {
+  down: 'killed member',
+  paused: 'paused member',
+  'cut off': 'cut-off member',
+  'slow disk': 'slow disk',
+  starting: 'starting member',
+} as const;
+
+/** `frontdesk learn heal` ends each of these. A new member is one that is not yet a started voter. */
+export type ClusterFault =
+  | (typeof memberFaults)[keyof typeof memberFaults]
+  | 'new member'
+  | 'removed member'
+  | 'cut link'
+  | 'breakpoint'
+  | 'held write'
+  | 'watch delay'
+  | 'lowered quota'
+  | 'space alarm';
+
+/** The maximum size of each map. The oldest entries are dropped first. */
+const maxEntries = 10_000;
+
+function remember<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void {
+  map.delete(key);
+  map.set(key, value);
+  const [oldest = key] = map.size > maxEntries ? map.keys() : [];
+  if (oldest !== key) map.delete(oldest);
+}
 
 /** Returns undefined for a key outside the namespace `default`, which no lesson uses. */
-function objectNameOf(key: string): ObjectName | undefined {
+export function objectNameOf(key: string): ObjectName | undefined {
   const [, , plural = '', namespace, name] = key.split('/');
   return namespace === 'default' && name !== undefined ? `${plural}/${name}` : undefined;
 }
 
+const neverStored: StoredObject = { version: 0, summary: '', createRevision: 0, modRevision: 0 };
+
 export class ClusterState {
+  /** A restore keeps these but discards their events, so they pass from one state to the next. */
+  readonly settings: { runsControllers: boolean; encrypts: boolean };
+  readonly objects = new Map<ObjectName, StoredObject>();
   /** The member list. It is empty until a member has reported it. */
   members: readonly ListedMember[] = [];
-  /** Undefined until a member has reported its status. */
-  compactedRevision: number | undefined;
-  isBreakpointSet = false;
-  isWriteHeld = false;
-  isQuotaLowered = false;
-  hasSpaceAlarm = false;
-  areControllersRunning = false;
-  areWatchesStalled = false;
-  /** True if a create has failed on the server's side since a member's state last changed. */
-  hasFailedCreate = false;
-  readonly #objects = new Map<ObjectName, StoredObject>();
-  /** The revision of each object's last reported change. It is needed only until the keys are listed. */
-  #changedAt: Map<ObjectName, number> | undefined = new Map();
-  readonly #openRequests = new Map<string, RequestEvent>();
-  readonly #faults = new Map<string, { state: MemberState; wasLeader: boolean }>();
-  readonly #peerUrls = new Map<string, string>();
-  readonly #learnerIds = new Set<string>();
-  readonly #defragmentedMembers = new Set<string>();
-  /** The latest revision that an event has reported. */
-  #revision = 0;
-  /** The revision at which encryption was enabled, or Infinity while it is off. */
-  #encryptingAfter = Infinity;
-  #leader = '';
+  /** The members that have been defragmented since the last compaction. */
+  readonly defragmentedMembers = new Set<string>();
+  /** The leader of the latest term that has had one. */
+  leader = { name: '', term: 0 };
+  compactedRevision = 0;
+  /** The revision of the latest snapshot that a client has saved. */
+  snapshotRevision = 0;
+  /** The revision of the snapshot that was restored last. */
+  restoredRevision = 0;
+  readonly #openRequests = new Map<string, SeenRequest>();
+  /** The request that wrote each revision. */
+  readonly #writers = new Map<number, SeenRequest>();
+  readonly #states = new Map<string, { state: MemberState; wasLeader: boolean }>();
+  readonly #faults = new Set<ClusterFault>();
+  /** The members whose latest status names a leader. */
+  readonly #membersWithLeader = new Set<string>();
   #heldId: string | undefined;
 
-  get objects(): ReadonlyMap<ObjectName, StoredObject> {
-    return this.#objects;
+  constructor(settings = { runsControllers: false, encrypts: false }) {
+    this.settings = settings;
   }
 
-  get isEncrypting(): boolean {
-    return this.#encryptingAfter !== Infinity;
+  get faults(): ClusterFault[] {
+    const faults = [...this.#faults];
+    for (const { hasStarted, isLearner } of this.members)
+      if (!hasStarted || isLearner) faults.push('new member');
+    for (const [name, { state }] of this.#states) {
+      const listed = this.members.find((member) => member.name === name);
+      if (state !== 'running' && listed?.hasStarted !== false && listed?.isLearner !== true)
+        faults.push(listed ? memberFaults[state] : 'removed member');
+    }
+    return faults;
   }
 
-  /** The number of different members that have been defragmented since the last compaction. */
-  get defragmentedCount(): number {
-    return this.#defragmentedMembers.size;
+  get hasLeader(): boolean {
+    return this.members.every(({ name }) => this.#membersWithLeader.has(name));
   }
 
-  /** The number of members that have a fault, or are still starting. */
-  get unhealthyCount(): number {
-    return this.#faults.size;
+  objectOf(name: ObjectName): StoredObject {
+    return this.objects.get(name) ?? neverStored;
   }
 
-  /** True if a member that was the leader at its crash is still down. */
-  get isFormerLeaderDown(): boolean {
-    return [...this.#faults.values()].some(({ state, wasLeader }) => state === 'down' && wasLeader);
-  }
-
-  /** A learner is left out, because its process reports that it runs only after its promotion. */
-  get isVoterStarting(): boolean {
-    return this.members.some(
-      ({ name, isLearner }) => !isLearner && this.stateOf(name) === 'starting',
-    );
-  }
-
-  /** False if no majority of the voters has started and is reachable. */
-  get hasQuorum(): boolean {
-    const voters = this.members.filter(({ isLearner }) => !isLearner);
-    const lost = voters.filter(
-      ({ name, hasStarted }) =>
-        !hasStarted || ['down', 'paused', 'cut off'].includes(this.stateOf(name)),
-    );
-    return lost.length === 0 || lost.length < voters.length / 2;
-  }
-
-  /** Returns the number of writes to the object's key, or 0 if it does not exist. */
-  versionOf(name: ObjectName): number {
-    return this.#objects.get(name)?.version ?? 0;
-  }
-
-  isWrittenSinceEncryption(name: ObjectName): boolean {
-    return (this.#objects.get(name)?.modRevision ?? 0) > this.#encryptingAfter;
+  /** True if a request has written the object, and the console's watch has yet to report that. */
+  hasUnreportedWrite(name: ObjectName): boolean {
+    const { modRevision } = this.objectOf(name);
+    return [...this.#writers].some(([at, { written }]) => written === name && at > modRevision);
   }
 
   stateOf(member: string): MemberState {
-    return this.#faults.get(member)?.state ?? 'running';
+    return this.#states.get(member)?.state ?? 'running';
   }
 
-  countMembers(state: Exclude<MemberState, 'running'>): number {
-    return [...this.#faults.values()].filter((fault) => fault.state === state).length;
+  /** True if the member was the leader when its latest fault began. */
+  wasLeader(member: string): boolean {
+    return this.#states.get(member)?.wasLeader === true;
   }
 
-  /** Returns the peer URL with which the member last ran, also after its removal. */
-  peerUrlOf(member: string): string | undefined {
-    return this.#peerUrls.get(member);
-  }
-
-  hasJoinedAsLearner({ id }: ListedMember): boolean {
-    return this.#learnerIds.has(id);
-  }
-
+  /** Leaves out a watch on one object, and the one that the lesson on watches ends by itself. */
   isWatching(plural: string): boolean {
     return [...this.#openRequests.values()].some(
-      (request) => request.verb === 'watch' && request.plural === plural,
+      ({ verb, name, path, ...request }) =>
+        verb === 'watch' && request.plural === plural && !name && !path.endsWith('Seconds=2'),
     );
   }
 
   /** A request stays open after a response, because a watch can fail in its stream. */
-  findOpenRequest(id: string): RequestEvent | undefined {
+  findRequest(id: string): SeenRequest | undefined {
     return this.#openRequests.get(id);
   }
 
-  /** During an election, this is still true for the last leader. */
-  wasLeader(member: string): boolean {
-    return member === this.#leader;
+  findWriter(revision: number): SeenRequest | undefined {
+    return this.#writers.get(revision);
   }
 
   /** Adds the objects whose last change is no longer among the buffered events, as after a restore. */
   addListedKeys(keys: readonly ListedKey[]): void {
-    for (const { key, version, create, mod } of keys) {
+    for (const { key, version, summary, create, mod } of keys) {
       const name = objectNameOf(key);
-      if (name !== undefined && (this.#changedAt?.get(name) ?? 0) < mod)
-        this.#objects.set(name, { version, createRevision: create, modRevision: mod });
+      if (name === undefined || mod < this.objectOf(name).modRevision) continue;
+      const listed = { version, summary, createRevision: create, modRevision: mod };
+      remember(this.objects, name, { ...this.objects.get(name), ...listed });
     }
-    this.#changedAt = undefined;
   }
 
   handleEvent(event: ConsoleEvent): void {
-    this.#trackRequests(event);
-    if (event.type === 'changed' || event.type === 'status')
-      this.#revision = Math.max(this.#revision, event.revision);
-    if (event.type === 'restored') this.#revision = event.revision;
     if (event.type === 'changed')
       for (const change of event.changes) this.#applyChange(change, event.revision);
+    if (event.type === 'snapshot') this.snapshotRevision = event.revision;
+    if (event.type === 'restored') this.restoredRevision = event.snapshotRevision;
+    this.#trackRequests(event);
     this.#trackMembers(event);
-    this.#trackSettings(event);
+    this.#trackControls(event);
+  }
+
+  #applyChange({ key, type, ...change }: KeyChange, modRevision: number): void {
+    const name = objectNameOf(key);
+    // The store's history can arrive after the key list.
+    if (name === undefined || modRevision < this.objectOf(name).modRevision) return;
+    const before = this.objectOf(name);
+    const createRevision = change.version === 1 ? modRevision : before.createRevision;
+    const after = type === 'put' ? change : { version: 0, summary: before.summary };
+    remember(this.objects, name, { ...after, createRevision, modRevision });
   }
 
   #trackRequests(event: ConsoleEvent): void {
-    if (event.type === 'request') {
-      this.#openRequests.set(event.id, event);
-      const [oldest = ''] = this.#openRequests.keys();
-      if (this.#openRequests.size > maxOpenRequests) this.#openRequests.delete(oldest);
+    if (event.type === 'request') remember(this.#openRequests, event.id, { ...event });
+    if (event.type === 'written') {
+      const request = this.#openRequests.get(event.request ?? '');
+      if (request === undefined) return;
+      request.written = objectNameOf(event.key);
+      remember(this.#writers, event.revision, request);
     }
     if (event.type === 'held') {
       this.#heldId = event.id;
-      this.isWriteHeld = true;
+      this.#faults.add('held write');
     }
     if ((event.type === 'response' || event.type === 'ended') && event.id === this.#heldId)
-      this.isWriteHeld = false;
-    if (event.type === 'response' && event.code >= 500) {
-      if (this.#openRequests.get(event.id)?.verb === 'create') this.hasFailedCreate = true;
+      this.#faults.delete('held write');
+    if (event.type === 'response') {
+      const request = this.#openRequests.get(event.id);
+      if (request) request.response = event;
       // The API server reports a full store as an internal error, and a lost quorum as 503 or 504.
-      if (event.code === 500 && this.isQuotaLowered) this.hasSpaceAlarm = true;
+      if (event.code === 500 && this.#faults.has('lowered quota')) this.#faults.add('space alarm');
     }
     if (event.type === 'ended') this.#openRequests.delete(event.id);
     // A member that is killed cannot report the end of its requests.
@@ -184,59 +193,45 @@ export class ClusterState {
         if (member === event.member) this.#trackRequests({ ...event, type: 'ended', id });
   }
 
-  #applyChange({ key, type, version, deletionFields }: KeyChange, modRevision: number): void {
-    const name = objectNameOf(key);
-    if (name === undefined) return;
-    this.#changedAt?.set(name, modRevision);
-    const before = version === 1 ? undefined : this.#objects.get(name);
-    const createRevision = before?.createRevision ?? modRevision;
-    if (type === 'delete') this.#objects.delete(name);
-    else this.#objects.set(name, { version, deletionFields, createRevision, modRevision });
-  }
-
   #trackMembers(event: ConsoleEvent): void {
+    const { member } = event;
     if (event.type === 'status') {
-      // Keep the last leader during an election, so that its failure can be attributed to it.
-      this.#leader = event.leader ?? this.#leader;
-      const [compacted, before] = [event.compacted ?? 0, this.compactedRevision ?? 0];
-      if (compacted > before) this.#defragmentedMembers.clear();
-      this.compactedRevision = Math.max(compacted, before);
+      const { leader, term, compacted = 0 } = event;
+      if (leader === undefined) this.#membersWithLeader.delete(member);
+      else this.#membersWithLeader.add(member);
+      if (leader !== undefined && term > this.leader.term) this.leader = { name: leader, term };
+      if (compacted > this.compactedRevision) this.defragmentedMembers.clear();
+      this.compactedRevision = Math.max(compacted, this.compactedRevision);
     }
     if (event.type === 'maintained' && event.task === 'defragment')
-      this.#defragmentedMembers.add(event.member);
+      this.defragmentedMembers.add(member);
     if (event.type === 'state') {
-      const { member, state } = event;
-      if (state === 'running') this.#faults.delete(member);
-      else this.#faults.set(member, { state, wasLeader: this.wasLeader(member) });
-      this.hasFailedCreate = false;
+      const { state } = event;
+      const isRecovering = state === 'starting' || state === 'running';
+      const wasLeader = isRecovering ? this.wasLeader(member) : member === this.leader.name;
+      this.#states.set(member, { state, wasLeader });
+      if (state === 'down') this.#membersWithLeader.delete(member);
     }
-    if (event.type === 'membership') {
-      this.members = event.members;
-      for (const { id, name, peerUrl, isLearner, hasStarted } of event.members) {
-        if (hasStarted) this.#peerUrls.set(name, peerUrl);
-        if (isLearner) this.#learnerIds.add(id);
-      }
-    }
+    if (event.type === 'membership') this.members = event.members;
   }
 
-  #trackSettings(event: ConsoleEvent): void {
-    if (event.type === 'armed') this.isBreakpointSet = event.breakpoints.length > 0;
-    if (event.type === 'executed') this.#onCommand(event.details);
-    if (event.type === 'maintained' && event.task === 'disarm') this.hasSpaceAlarm = false;
-    if (event.type !== 'storage') return;
-    if (event.action === 'limit-space') this.isQuotaLowered = true;
-    if (event.action === 'start-encryption' && !this.isEncrypting)
-      this.#encryptingAfter = this.#revision;
-    if (event.action === 'stop-encryption') this.#encryptingAfter = Infinity;
-  }
-
-  #onCommand(command: ControlCommand): void {
-    if (command.type === 'controllers') this.areControllersRunning = command.isRunning;
-    if (command.type === 'stall') this.areWatchesStalled = true;
-    if (command.type === 'heal' && command.member === 'all') {
-      this.areWatchesStalled = false;
-      this.isQuotaLowered = false;
-      this.hasSpaceAlarm = false;
+  #trackControls(event: ConsoleEvent): void {
+    const setFault = (fault: ClusterFault, isPresent: boolean): unknown =>
+      isPresent ? this.#faults.add(fault) : this.#faults.delete(fault);
+    if (event.type === 'armed') setFault('breakpoint', event.breakpoints.length > 0);
+    if (event.type === 'links') setFault('cut link', event.cut.length > 0);
+    if (event.type === 'maintained' && event.task === 'disarm') setFault('space alarm', false);
+    if (event.type === 'storage') {
+      if (event.action === 'limit-space') setFault('lowered quota', true);
+      if (event.action === 'start-encryption') this.settings.encrypts = true;
+      if (event.action === 'stop-encryption') this.settings.encrypts = false;
     }
+    if (event.type !== 'executed') return;
+    const command = event.details;
+    if (command.type === 'controllers') this.settings.runsControllers = command.isRunning;
+    if (command.type === 'stall' || command.type === 'lag') setFault('watch delay', true);
+    if (command.type === 'heal' && command.member === 'all')
+      for (const fault of ['watch delay', 'lowered quota', 'space alarm'] as const)
+        setFault(fault, false);
   }
 }

@@ -1,65 +1,100 @@
-// The effects and obstacles that several lessons have in common.
-import type { ObjectName } from './cluster-state.js';
-import {
-  matchesAction,
-  type ActionMatcher,
-  type Effect,
-  type Obstacle,
-  type Remedy,
-} from './lesson.js';
+// The conditions on the cluster that several lessons have in common.
+import type { DeletionField } from '../events.js';
+import type { ClusterFault, ClusterState, ObjectName, StoredObject } from './cluster-state.js';
+import type { Condition } from './lesson.js';
 
-export const exists =
-  (...names: readonly ObjectName[]): Effect =>
-  ({ objects }) =>
-    names.every((name) => objects.has(name));
-
-export const isDeleted =
-  (...names: readonly ObjectName[]): Effect =>
-  ({ objects }) =>
-    !names.some((name) => objects.has(name));
-
-/** The object has been updated at least this often since its creation. */
-export const isUpdated =
-  (name: ObjectName, times = 1): Effect =>
+/** @param difference Tells the learner what differs if the condition does not hold. */
+export const condition =
+  (holds: (cluster: ClusterState) => boolean, difference: string): Condition =>
   (cluster) =>
-    cluster.versionOf(name) > times;
+    holds(cluster) ? [] : [difference];
 
-/** The object has been updated, and a compaction has discarded all its earlier values. */
-export const isCompacted =
-  (name: ObjectName): Effect =>
-  ({ objects, compactedRevision = 0 }) => {
-    const { version = 0, modRevision = 0 } = objects.get(name) ?? {};
-    return version > 1 && modRevision <= compactedRevision;
+function describeFaults(faults: readonly ClusterFault[]): string {
+  const counted = [...new Set(faults.toSorted())].map((fault) => {
+    const count = faults.filter((each) => each === fault).length;
+    return count === 1 ? `a ${fault}` : `${count} ${fault}s`;
+  });
+  return counted.join(' and ') || 'no fault';
+}
+
+export const hasFaults =
+  (...faults: readonly ClusterFault[]): Condition =>
+  (cluster) => {
+    const [needed, actual] = [describeFaults(faults), describeFaults(cluster.faults)];
+    return needed === actual ? [] : [`The cluster has ${actual}, but this step needs ${needed}.`];
   };
 
-export const isHealed: Effect = ({ unhealthyCount }) => unhealthyCount === 0;
+/** The properties of an object that a step relies on. Omitted ones match anything. */
+export interface Content {
+  readonly version?: number;
+  /** The description next to the key, such as `color: red`. */
+  readonly summary?: string;
+  readonly field?: DeletionField;
+}
 
-export const obstacleIf =
-  (isPresent: Effect, remedy: Remedy): Obstacle =>
-  (cluster) =>
-    isPresent(cluster) ? remedy : undefined;
+export const hasContent = (object: StoredObject, { version, summary, field }: Content): boolean =>
+  (version === undefined || object.version === version) &&
+  (summary === undefined || object.summary === summary) &&
+  (field === undefined || object.deletionFields?.includes(field) === true);
 
-/** Detects a problem that only the response to the step's command reveals. */
-export const obstacleAfter =
-  (matcher: ActionMatcher, remedy: Remedy): Obstacle =>
-  (_cluster, lastAction) =>
-    lastAction && matchesAction(lastAction, matcher) ? remedy : undefined;
+export const exists =
+  (name: ObjectName, content: Content = {}): Condition =>
+  (cluster) => {
+    const object = cluster.objectOf(name);
+    if (object.version === 0) return [`\`${name}\` does not exist.`];
+    return hasContent(object, content) ? [] : [`\`${name}\` is not as the earlier steps leave it.`];
+  };
 
-/** The step must create this ConfigMap under conditions that may not have held before. */
-export const nameInUse = (name: string): Obstacle =>
-  obstacleIf(exists(`configmaps/${name}`), {
-    problem: `The ConfigMap \`${name}\` already exists. Delete it first:`,
-    command: `kubectl delete configmap ${name}`,
-  });
+export const isAbsent =
+  (...names: readonly ObjectName[]): Condition =>
+  (cluster) => {
+    const found = names.find((name) => cluster.objectOf(name).version > 0);
+    return found === undefined ? [] : [`\`${found}\` already exists.`];
+  };
 
-/** The step needs this ConfigMap as it was created. */
-export const alreadyUpdated = (name: string): Obstacle =>
-  obstacleIf(isUpdated(`configmaps/${name}`), {
-    problem: `The ConfigMap \`${name}\` has already been changed. Delete it first:`,
-    command: `kubectl delete configmap ${name}`,
-  });
+export const hasHistory = (name: ObjectName): Condition =>
+  condition(
+    (cluster) => cluster.compactedRevision < (cluster.objectOf(name).createRevision || Infinity),
+    `The history of \`${name}\` has been compacted.`,
+  );
 
-export const lostQuorum: Obstacle = obstacleIf(({ hasQuorum }) => !hasQuorum, {
-  problem: 'This step needs a quorum. Bring the members back first:',
-  command: 'frontdesk learn heal',
-});
+export const isCompacted = (name: ObjectName): Condition =>
+  condition(
+    (cluster) => cluster.compactedRevision >= cluster.objectOf(name).modRevision,
+    `The history of \`${name}\` has not been compacted.`,
+  );
+
+/** The latest snapshot was saved after the object's creation, and before or after its last change. */
+export const isInSnapshot = (name: ObjectName, when: 'before' | 'after'): Condition =>
+  condition((cluster) => {
+    const { createRevision, modRevision } = cluster.objectOf(name);
+    const savedAt = cluster.snapshotRevision;
+    return when === 'after'
+      ? modRevision <= savedAt
+      : createRevision <= savedAt && savedAt < modRevision;
+  }, `The latest snapshot does not have \`${name}\` as it was ${when} its last change.`);
+
+export const isWatched = (plural: string): Condition =>
+  condition((cluster) => cluster.isWatching(plural), `No watch on \`${plural}\` is open.`);
+
+export const isDefragmented = condition(
+  ({ members, defragmentedMembers }) => members.every(({ name }) => defragmentedMembers.has(name)),
+  'A member has not been defragmented since the compaction.',
+);
+
+export const hasThreeMembers = condition(
+  ({ members }) => members.length <= 3,
+  'The cluster has more than three members.',
+);
+
+export const controllersRun = condition(
+  ({ settings }) => settings.runsControllers,
+  'The controllers are stopped.',
+);
+
+export const controllersAreStopped = condition(
+  ({ settings }) => !settings.runsControllers,
+  'The controllers are running.',
+);
+
+export const encryptionIsOff = condition(({ settings }) => !settings.encrypts, 'Encryption is on.');

@@ -1,9 +1,7 @@
-// The lesson format and the matching of step conditions. Each lesson is a data file, from which the
-// UI's drawer and docs/lessons/ are generated. A step is done when its effect is there,
-// regardless of the command that caused it.
-import type { ControlCommand, MonitorQuery } from '../events.js';
-import type { LessonAction } from './actions.js';
-import type { ClusterState } from './cluster-state.js';
+// The lesson format. Each lesson is a data file, from which the
+// UI's drawer and docs/lessons/ are generated. progress.ts decides when a step is done.
+import type { ConsoleEvent, ControlCommand, MonitorQuery } from '../events.js';
+import type { ClusterFault, ClusterState } from './cluster-state.js';
 import type { ExperimentName } from './experiment-titles.js';
 
 /**
@@ -19,20 +17,22 @@ export interface Lesson {
   /** What the learner will find out, in one sentence. */
   readonly goal: string;
   readonly introduction: string;
+  /** The part of the precondition that all steps share. */
+  readonly requires?: readonly Condition[];
   readonly steps: readonly LessonStep[];
   /**
    * The values of the shell variables that the commands use. The UI writes them into a command, which
    * then works in any terminal, also if the step that sets the variable was done in another way.
    */
-  readonly variables?: (cluster: ClusterState) => Record<string, string | number | undefined>;
+  readonly variables?: (cluster: ClusterState) => Record<string, number | undefined>;
   /** The summary, shown after the last step. */
   readonly recap: string;
   /** How a cluster with kube-apiserver and etcd compares, shown after the recap. */
   readonly realCluster: string;
   /** The experiments of the Raft lab to which the end of the lesson links. */
   readonly experiments?: readonly ExperimentName[];
-  /** Set if the lesson needs the three killable members of `frontdesk learn`. */
-  readonly needs?: 'members';
+  /** Set if the lesson needs the controls of `frontdesk learn`, or also its three members. */
+  readonly needs?: 'controls' | 'members';
   /** Set if the UI shows write latency during the lesson. */
   readonly showsLatency?: true;
   /** Set if the UI compares the store with the cache that a delayed watch fills. */
@@ -43,16 +43,34 @@ export interface Lesson {
   readonly cleanup?: string;
   /** A command that precedes `cleanup` if the lesson was left before its last step. */
   readonly abort?: string;
-  /**
-   * Ends the faults and settings that would change the results of another lesson or challenge. The
-   * UI sends these commands when the learner opens one, so they must be harmless after any step.
-   */
-  readonly undo?: readonly ControlCommand[];
 }
 
-/** Returns the commands after which a lesson can start again, at whichever step it was left. */
-export const resetCommandsOf = ({ abort, cleanup }: Lesson): string[] =>
-  [abort, cleanup].filter((command) => command !== undefined);
+export type ShellCommand = Pick<LessonStep, 'command' | 'keepsRunning'>;
+
+/** Returns the commands that lead from any state to the precondition of the step with this index. */
+export function listSetUpCommands(
+  { abort, cleanup, steps }: Lesson,
+  index: number,
+): ShellCommand[] {
+  // Another lesson may have left the terminal at an earlier revision, or the cluster with faults.
+  const reset = ['eval "$(frontdesk at now)"', 'frontdesk learn heal', abort, cleanup];
+  const resetCommands = reset.flatMap((command) => (command === undefined ? [] : { command }));
+  // The console's commands act on what the members have reported, which takes a moment.
+  const pace = (step: ShellCommand): ShellCommand[] =>
+    step.command.startsWith('frontdesk learn') ? [{ command: 'sleep 0.5' }, step] : [step];
+  return [...resetCommands, ...steps.slice(0, index).flatMap(pace)];
+}
+
+/** The time in which a command that keeps running has sent its request. */
+export const startUpSeconds = 2;
+
+/** Joins commands into one line for a single terminal. */
+export const joinCommands = (commands: readonly ShellCommand[]): string =>
+  commands
+    .map(({ command, keepsRunning }) =>
+      keepsRunning ? `${command} & sleep ${startUpSeconds}` : command,
+    )
+    .join('; ');
 
 /** Replaces the variables in a command whose values the console knows. */
 export function fillVariables(
@@ -61,38 +79,33 @@ export function fillVariables(
   cluster: ClusterState,
 ): string {
   const values = variables?.(cluster) ?? {};
-  return command.replace(/\$(\w+)/g, (reference, name: string) => {
-    const value = String(values[name] ?? '');
-    // A client of the store chooses a peer URL, so the value must not contain shell syntax.
-    const isPlain = /^[\w.:/-]+$/.test(value);
-    return isPlain && !command.startsWith(`${name}=`) ? value : reference;
-  });
+  return command.replace(
+    /(?<==)\$(\w+)/g,
+    (reference, name: string) => `${values[name] ?? reference}`,
+  );
 }
 
-/** Returns true while the lasting result of a step is there. */
-export type Effect = (cluster: ClusterState) => boolean;
+/** Returns a sentence for each way in which the cluster differs from what a step needs. */
+export type Condition = (cluster: ClusterState) => readonly string[];
 
-/** A command that the learner has to run before the step's own can work. */
-export interface Remedy {
-  /** Says what is wrong, and introduces the command. */
-  readonly problem: string;
-  readonly command: string;
-  readonly keepsRunning?: true;
-  /** Set if the command is that of an earlier step. */
-  readonly step?: LessonStep;
+export type LessonEvent =
+  | ConsoleEvent
+  /** The current step's own command has ended in a terminal. */
+  | { readonly type: 'typed'; readonly hasFailed?: boolean }
+  /** The store's keys have been read after a connection. */
+  | { readonly type: 'keys-listed' };
+
+export interface Observed {
+  readonly event: LessonEvent;
+  /** The state after the event. */
+  readonly cluster: ClusterState;
+  /** The event with which the step's result began. */
+  readonly first: LessonEvent;
 }
 
-/** Returns a remedy if something is in a step's way. `lastAction` is the latest during that step. */
-export type Obstacle = (
-  cluster: ClusterState,
-  lastAction: LessonAction | undefined,
-) => Remedy | undefined;
+export type Observation = (observed: Observed) => boolean;
 
-/**
- * One step of a lesson. Its texts may use Markdown `code` and [links](https://…). If it has neither
- * `effect` nor `completesOn`, the learner confirms it, or simply goes on with the next step. The
- * playground also recognizes the command itself.
- */
+/** One step of a lesson. Its texts may use Markdown `code` and [links](https://…). */
 export interface LessonStep {
   /** Explains what is about to happen and what to look at. */
   readonly instruction: string;
@@ -104,28 +117,17 @@ export interface LessonStep {
   readonly control?: ControlCommand;
   /** Set if the command keeps running, so that it needs a terminal of its own. */
   readonly keepsRunning?: true;
-  /** The step is done when this is there, even if it came about before the step began. */
-  readonly effect?: Effect;
-  /**
-   * The action that completes the step, or several that must happen in order. This is for a command
-   * that leaves nothing behind, such as a read, and for a write whose name does not matter.
-   */
-  readonly completesOn?: ActionMatcher | readonly ActionMatcher[];
-  /**
-   * The numbers of the earlier steps whose results the command needs, counted from 1. If one was
-   * skipped or undone, the UI offers its command.
-   */
-  readonly needs?: readonly number[];
-  /** The checks for states in which the command fails because another step was early or skipped. */
-  readonly obstacles?: readonly Obstacle[];
+  /** All faults that the cluster must have. The default is those of the previous step, or none. */
+  readonly faults?: readonly ClusterFault[];
+  /** The rest of the precondition. */
+  readonly requires?: readonly Condition[];
+  /** The observations that the command causes, in order. */
+  readonly result: readonly (Observation | readonly Observation[])[];
   /** A related etcdctl command, which is optional because only the playground includes etcdctl. */
   readonly etcdctl?: { readonly purpose: string; readonly command: string };
-  /** Explains the result. It must be true however the step was completed. */
+  /** Explains the result. It must follow from the precondition and the result alone. */
   readonly explanation: string;
 }
-
-export const isObserved = ({ effect, completesOn }: LessonStep): boolean =>
-  (effect ?? completesOn) !== undefined;
 
 /** Follows the instruction of a step that keeps running, except in the playground. */
 export const secondTerminalHint =
@@ -136,35 +138,4 @@ export interface Prediction {
   readonly choices: readonly string[];
   /** The index of the correct choice. The step's explanation says why. */
   readonly answer: number;
-}
-
-/** Matches one value, any of several values, or a number with a lower bound. */
-type Match<Value> =
-  | Value
-  | readonly Value[]
-  | (Value extends number ? { readonly atLeast: number } : never);
-
-/**
- * Matches an action that has these properties. Omitted properties match anything, and `times` is the
- * number of such actions that the step needs.
- */
-export type ActionMatcher = LessonAction extends infer Each
-  ? Each extends LessonAction
-    ? { readonly type: Each['type']; readonly times?: number } & {
-        readonly [Name in Exclude<keyof Each, 'type' | 'at'>]?: Match<Each[Name]>;
-      }
-    : never
-  : never;
-
-export function matchesAction(action: LessonAction, matcher: ActionMatcher): boolean {
-  const properties: Readonly<Record<string, unknown>> = { ...action };
-  return Object.entries(matcher).every(
-    ([name, match]) => name === 'times' || isMatch(properties[name], match),
-  );
-}
-
-function isMatch(value: unknown, match: unknown): boolean {
-  if (Array.isArray(match)) return match.includes(value);
-  if (typeof match !== 'object' || match === null || !('atLeast' in match)) return value === match;
-  return typeof value === 'number' && value >= Number(match.atLeast);
 }

@@ -135,14 +135,6 @@ function KeyFilter({ app }: { readonly app: AppState }) {
   );
 }
 
-/** Only a cluster for learning is changed without a command from the user. */
-async function sendPendingUndo(app: AppState, { pendingUndo }: LessonsState): Promise<void> {
-  const commands = pendingUndo.value;
-  if (commands.length === 0 || app.hello.value?.canKill !== true) return;
-  pendingUndo.value = [];
-  for (const command of commands) await app.controls.send(command);
-}
-
 interface StartOptions {
   /** Returns the permalink of the view to restore after each connection. */
   readonly readLink: () => string;
@@ -163,7 +155,7 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
     const lesson = lessons.current.value?.progress.lesson;
     app.focus.value = (lesson ?? lessons.challenge.value)?.focus;
     app.monitor.value = (lesson ?? lessons.challenge.value)?.monitor;
-    app.hidesLog.value = lesson !== undefined && lesson.needs === undefined;
+    app.hidesLog.value = lesson !== undefined && lesson.needs !== 'members';
     app.hidesPartitions.value = lessons.challenge.value?.hidesPartitions === true;
     app.chartSince.value = lessons.current.value?.beganAt ?? 0;
     app.controls.introduced.value = lessons.introduced.value;
@@ -172,13 +164,8 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
     const focus = app.focus.value;
     app.view.value = focus === 'controllers' || focus === 'raft' ? focus : 'timeline';
   });
-  effect(() => {
-    void sendPendingUndo(app, lessons);
-  });
-  endedCommand.subscribe((line) => {
-    if (line === undefined) return;
-    lessons.confirmCommand(line);
-    endedCommand.value = undefined;
+  endedCommand.subscribe((command) => {
+    if (command) lessons.handleEndedCommand(command);
   });
   // A new lesson does not wait for the rest of the previous one to be played.
   app.chartSince.subscribe(app.goLive);

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { providePackageFiles } from '../../apiserver/paths.js';
 import { parseFlags } from '../../cluster/flags/config.js';
 import { startServer, type RunningServer } from '../../cluster/server/server.js';
-import { systemClock } from '../../runtime/time/clock.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.js';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import { FaultInjector } from '../../store/index.js';
 import { browserHost } from './browser-host.js';
@@ -17,99 +17,120 @@ import { serveEtcdCall } from './etcd-service.js';
 import { PauseGate } from './pause-gate.js';
 import { PeerTransport } from './peer-transport.js';
 import type { MemberApi, MemberSignal, MemberStart, SupervisorApi } from './protocol.js';
-import { suspendableClock } from './suspendable-clock.js';
+import { suspendableClock, type SuspendableClock } from './suspendable-clock.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
 
-/** Holds back every message and timer while the member is paused. */
-const gate = new PauseGate();
-/** Stands still while the whole cluster is suspended. */
-const clusterClock = suspendableClock(systemClock);
-/** The server's only source of timers, so that none of them bypasses the gate. */
-const clock = gate.wrap(clusterClock);
-
-/** Sends calls to the supervisor. The supervisor's own calls arrive in `createApi`. */
-const supervisor = new Channel<SupervisorApi>((message) => {
-  self.postMessage(message);
-}, createApi());
-/** Carries Raft messages to and from the other members, through the supervisor. */
-const transport = new PeerTransport(supervisor, clock);
-
-/** Undefined until `start` has finished, which needs a quorum. */
-let server: RunningServer | undefined;
-/** Undefined until the server listens, which is shortly before that. */
-let serveRequest: MemberApi['apiRequest'] | undefined;
-
-/** Receives each message of the supervisor. A signal bypasses the gate, or no pause would end. */
-export function onMessage(message: ChannelMessage | MemberSignal): void {
-  if (message === 'pause') gate.pause();
-  else if (message === 'resume') gate.resume();
-  else if (message === 'stop-clock') clusterClock.setSuspended(true);
-  else if (message === 'start-clock') clusterClock.setSuspended(false);
-  else
-    gate.run(() => {
-      supervisor.receive(message);
-    });
+interface WorkerScope {
+  readonly name: string;
+  postMessage(message: ChannelMessage): void;
 }
 
-function createApi(): MemberApi {
-  return {
-    start,
+export class MemberProgram {
+  readonly #name: string;
+  /** Holds back every message and timer while the member is paused. */
+  readonly #gate = new PauseGate();
+  /** Stands still while the whole cluster is suspended. */
+  readonly #clusterClock: SuspendableClock = suspendableClock(systemClock);
+  /** The server's only source of timers, so that none of them bypasses the gate. */
+  readonly #clock: Clock = this.#gate.wrap(this.#clusterClock);
+  /** Sends calls to the supervisor. The supervisor's own calls arrive in `#createApi`. */
+  readonly #supervisor: Channel<SupervisorApi>;
+  /** Carries Raft messages to and from the other members, through the supervisor. */
+  readonly #transport: PeerTransport;
+  /** Undefined until `start` has finished, which needs a quorum. */
+  #server: RunningServer | undefined;
+  /** Undefined until the server listens, which is shortly before that. */
+  #serveRequest: MemberApi['apiRequest'] | undefined;
 
-    // The other members call these, also while this one is starting.
-    setReachablePeers: (urls) => {
-      transport.setReachable(urls);
-    },
-    receiveFromPeer: (messages) => {
-      transport.receive(messages);
-    },
-    answerPeer: (call) => transport.answer(call),
+  constructor(scope: WorkerScope) {
+    this.#name = scope.name;
+    this.#supervisor = new Channel<SupervisorApi>((message) => {
+      scope.postMessage(message);
+    }, this.#createApi());
+    this.#transport = new PeerTransport(this.#supervisor, this.#clock);
+  }
 
-    // The shell's kubectl and etcdctl call these.
-    apiRequest(sink, request) {
-      assert(serveRequest, 'the member has not started');
-      return serveRequest(sink, request);
-    },
-    callEtcd: (sink, call) => serveEtcdCall(running().member, running().trace, sink, call),
-
-    // The console injects faults and browses the keys with these.
-    command: (command) => server?.link.sendCommand(command),
-    range: (query) => running().member.storeFor().range(query),
-    status: () => running().member.storeFor().status(),
-    compact: (revision) => running().member.storeFor().compact(revision),
-    async watch({ push, signal }, query) {
-      for await (const batch of running().member.storeFor().watch(query, signal)) push(batch);
-    },
+  /** Receives each message of the supervisor. A signal bypasses the gate, or no pause would end. */
+  readonly onMessage = (message: ChannelMessage | MemberSignal): void => {
+    if (message === 'pause') this.#gate.pause();
+    else if (message === 'resume') this.#gate.resume();
+    else if (message === 'stop-clock') this.#clusterClock.setSuspended(true);
+    else if (message === 'start-clock') this.#clusterClock.setSuspended(false);
+    else
+      this.#gate.run(() => {
+        this.#supervisor.receive(message);
+      });
   };
-}
 
-async function start({ flags, disk, packageFiles }: MemberStart): Promise<void> {
-  providePackageFiles(packageFiles);
-  const storage = diskStorage(disk, {
-    write: (change) => {
-      supervisor.notify('writeDisk', change);
-    },
-    sync: () => supervisor.call('syncDisk'),
-  });
-  server = await startServer(parseFlags(flags), undefined, {
-    host: browserHost({ transport, storage, onListening: (serve) => (serveRequest = serve) }),
-    clock,
-    encryptionConfig: formatEncryptionConfig({ encrypts: false }),
-    faultInjector: new FaultInjector(clock),
-    log: (...entry) => {
-      console.info(self.name, ...entry);
-    },
-  });
-  server.failed.catch((error: unknown) => {
-    supervisor.notify('exit', errorMessage(error));
-  });
-  server.link.subscribe((events) => {
-    supervisor.notify('record', events);
-  });
-}
+  #createApi(): MemberApi {
+    const store = () => this.#running().member.storeFor();
+    return {
+      start: (start) => this.#start(start),
 
-/** Returns the server's member of the store, and the trace that the console records. */
-function running() {
-  const { node: member, trace } = server?.recorderSource ?? {};
-  assert(member && trace, 'the member has not started');
-  return { member, trace };
+      // The other members call these, also while this one is starting.
+      setReachablePeers: (urls) => {
+        this.#transport.setReachable(urls);
+      },
+      receiveFromPeer: (messages) => {
+        this.#transport.receive(messages);
+      },
+      answerPeer: (call) => this.#transport.answer(call),
+
+      // The shell's kubectl and etcdctl call these.
+      apiRequest: (sink, request) => {
+        assert(this.#serveRequest, 'the member has not started');
+        return this.#serveRequest(sink, request);
+      },
+      callEtcd: (sink, call) => {
+        const { member, trace } = this.#running();
+        return serveEtcdCall(member, trace, sink, call);
+      },
+
+      // The console injects faults and browses the keys with these.
+      command: (command) => this.#server?.link.sendCommand(command),
+      range: (query) => store().range(query),
+      status: () => store().status(),
+      compact: (revision) => store().compact(revision),
+      async watch({ push, signal }, query) {
+        for await (const batch of store().watch(query, signal)) push(batch);
+      },
+    };
+  }
+
+  async #start({ flags, disk, packageFiles }: MemberStart): Promise<void> {
+    const [supervisor, transport, clock] = [this.#supervisor, this.#transport, this.#clock];
+    providePackageFiles(packageFiles);
+    const storage = diskStorage(disk, {
+      write: (change) => {
+        supervisor.notify('writeDisk', change);
+      },
+      sync: () => supervisor.call('syncDisk'),
+    });
+    this.#server = await startServer(parseFlags(flags), undefined, {
+      host: browserHost({
+        transport,
+        storage,
+        onListening: (serve) => (this.#serveRequest = serve),
+      }),
+      clock,
+      encryptionConfig: formatEncryptionConfig({ encrypts: false }),
+      faultInjector: new FaultInjector(clock),
+      log: (...entry) => {
+        console.info(this.#name, ...entry);
+      },
+    });
+    this.#server.failed.catch((error: unknown) => {
+      supervisor.notify('exit', errorMessage(error));
+    });
+    this.#server.link.subscribe((events) => {
+      supervisor.notify('record', events);
+    });
+  }
+
+  /** Returns the server's member of the store, and the trace that the console records. */
+  #running() {
+    const { node: member, trace } = this.#server?.recorderSource ?? {};
+    assert(member && trace, 'the member has not started');
+    return { member, trace };
+  }
 }

@@ -4,10 +4,12 @@ import type { ChannelMessage } from './channel.js';
 import { supervisorName } from './protocol.js';
 
 const program =
-  self.name === supervisorName ? import('./supervisor-main.js') : import('./member-main.js');
+  self.name === supervisorName
+    ? import('./supervisor-main.js').then(({ onMessage }) => onMessage)
+    : import('./member-main.js').then(({ MemberProgram }) => new MemberProgram(self).onMessage);
 
 // Both programs are bundled, so they have loaded before the first message is delivered.
-program.then(({ onMessage }) => {
+program.then((onMessage) => {
   self.onmessage = ({ data }: MessageEvent<ChannelMessage>) => {
     onMessage(data);
   };

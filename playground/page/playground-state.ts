@@ -223,9 +223,9 @@ export class PlaygroundState {
 
   /** Gives a step's output the whole pane, also if it is typed, unless the step needs both terminals. */
   #arrangeTerminalsForSteps(): void {
-    const { current, remedy } = this.console.lessons;
+    const { current } = this.console.lessons;
     const step = computed(() => current.value?.progress.lesson.steps[current.value.step]);
-    const needsSecond = computed(() => (remedy.value ?? step.value)?.keepsRunning === true);
+    const needsSecond = computed(() => step.value?.keepsRunning === true);
     effect(() => {
       if (step.value === undefined) return;
       const terminals = this.terminals.value;

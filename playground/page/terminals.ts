@@ -99,7 +99,7 @@ export class TerminalTab {
         if (this.transcript.childNodes.length > maxTranscriptChunks)
           this.transcript.firstChild?.remove();
       },
-      onCommandEnd: (line) => (endedCommand.value = line),
+      onCommandEnd: (line, exitCode) => (endedCommand.value = { line, exitCode }),
       onBusyChange: (isBusy) => (this.isBusy.value = isBusy),
     });
     emulator.onData((data) => {

@@ -154,7 +154,7 @@ export class TerminalSession implements Session {
   async #runLine(line: string, context: TerminalContext): Promise<number> {
     this.#terminal.onTranscript?.(`${prompts.first}${line}\n`);
     const exitCode = await this.#deps.run(line, context);
-    if (!this.#isClosed) this.#terminal.onCommandEnd?.(line);
+    if (!this.#isClosed) this.#terminal.onCommandEnd?.(line, exitCode);
     return exitCode;
   }
 

@@ -48,7 +48,7 @@ export interface Terminal {
   readonly columns: number;
   /** Receives the commands and their output as plain text, without the line editing. */
   onTranscript?(text: string): void;
-  onCommandEnd?(line: string): void;
+  onCommandEnd?(line: string, exitCode: number): void;
   onBusyChange?(isBusy: boolean): void;
 }
 

@@ -7,7 +7,6 @@ import { onTestFinished } from '../support/cleanup.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { missingEtcdPrograms } from '../support/programs/describe-with-etcd.js';
 import type { LearnProcess } from '../support/servers/learn-process.js';
-import { until } from '../support/until.js';
 import { it, useConsolePage } from './console-page.js';
 import { itNeeding } from '../support/needing.js';
 
@@ -154,18 +153,20 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByRole('button', { name: 'All lessons' }).click();
   }
 
-  it('restores the quota when the learner leaves lesson 15 for another lesson', async () => {
+  /** Pastes the line that the page offers. */
+  async function setUpStep(difference: string): Promise<void> {
+    await page.locator('#lessons .error', { hasText: difference }).waitFor();
+    await ui.screenshot('difference');
+    await page.getByRole('button', { name: 'Set this step up' }).click();
+    await ui.screenshot('set-up');
+    await learn.run(await page.locator('#lessons .command pre').textContent());
+    await page.getByRole('button', { name: 'Continue' }).click();
+    await page.locator('#lessons .error').waitFor({ state: 'detached' });
+  }
+
+  it('offers a set-up that releases the write that lesson 9 has left held', async () => {
     if (!(await page.locator('#lessons').isVisible()))
       await page.getByRole('button', { name: 'Lessons', exact: true }).click();
-    await leaveAfterSteps(15, 4);
-    expect(await create('while-full')).toContain('space exceeded');
-    await openLesson(1);
-    await until(async () => (await create('after-full')).includes('created'), 60_000);
-    expect(await learn.run('frontdesk learn heal')).toBe('Nothing to heal.\n');
-    await page.getByRole('button', { name: 'All lessons' }).click();
-  });
-
-  it('releases the held write when the learner leaves lesson 9', async () => {
     const [hold, write] = lessons[8].steps;
     await openLesson(9);
     await learn.run(hold.command);
@@ -173,17 +174,38 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByText('step 3 of').waitFor();
     await page.getByRole('button', { name: 'All lessons' }).click();
     await openLesson(1);
+    await setUpStep('The cluster has a held write');
     expect(await writing).toBe('configmap/three-disks created\n');
     await page.getByRole('button', { name: 'All lessons' }).click();
   });
 
-  it('stops encryption when the learner leaves lesson 16, also after a reload', async () => {
+  it('offers a set-up that stops the encryption of lesson 16, also after a reload', async () => {
     await leaveAfterSteps(16, 3);
     await page.reload();
-    await Promise.all([page.waitForResponse('**/commands'), openLesson(14)]);
+    await openLesson(14);
+    await setUpStep('Encryption is on.');
     await learn.run('kubectl create secret generic plain --from-literal=pin=314159');
     const stored = await learn.run('frontdesk learn bytes /registry/secrets/default/plain');
     expect(stored).toContain(btoa('314159'));
+    await page.getByRole('button', { name: 'All lessons' }).click();
+  });
+
+  it('keeps the step and the completed lessons of each of two tabs, also after a reload', async () => {
+    const other = await page.context().newPage();
+    onTestFinished(() => other.close());
+    await other.goto(page.url());
+    await other.getByRole('button', { name: lessons[2].title }).click();
+    await openLesson(1);
+    for (const { command } of [...lessons[0].steps, lessons[2].steps[0]]) await learn.run(command);
+    await page.locator('#lessons nav', { hasText: 'finished' }).waitFor();
+    await other.getByText('step 2 of 10').waitFor();
+    await other.reload();
+    await other.getByText('step 2 of 10').waitFor();
+    await page.reload();
+    await page.locator('#lessons nav', { hasText: 'finished' }).waitFor();
+    await other.getByRole('button', { name: 'All lessons' }).click();
+    const first = other.getByRole('button', { name: /^1\. What is stored/ });
+    expect(await first.textContent()).toContain('✓ done');
   });
 
   it('requests the Raft lab only when its tab is opened', async () => {

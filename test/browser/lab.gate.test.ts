@@ -86,8 +86,7 @@ describeWithBrowser('the Raft lab', (executablePath) => {
 
   it('returns to the finished lesson with Back, from its link and from the tab', async () => {
     await ui.page.evaluate(() => (location.hash = 'lesson=10'));
-    do await ui.button('Skip').click();
-    while (await ui.button('Skip').isVisible());
+    for (let step = 1; step <= 3; step++) await ui.button('Skip').click();
     const link = ui.page.getByRole('link', { name: 'A split vote' });
     for (const opener of [link, ui.page.getByRole('tab', { name: 'Raft lab' })]) {
       await opener.click();

@@ -1,8 +1,8 @@
 // Follows the lessons in a real browser, and checks what the page says at their key steps. The
 // tests share one cluster and run in order.
 import { expect } from '@jest/globals';
-import { isObserved } from '../../console/lessons/lesson.js';
 import { lessons } from '../../console/lessons/lessons.js';
+import { isTyped } from '../../console/lessons/results.js';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
 import { expectVoteForLeader, it, useConsolePage } from './console-page.js';
 import { findLayoutFaults } from './layout-faults.js';
@@ -25,7 +25,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   async function runThrough(step: number): Promise<string> {
     let output = '';
     while (completed < step) {
-      const isConfirmed = !isObserved(steps[completed]);
+      const isConfirmed = isTyped(steps[completed]);
       const { command, keepsRunning, prediction } = steps[completed++];
       const running = ui.learn.run(command);
       if (!keepsRunning) output = await running;
@@ -287,8 +287,11 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.page.getByRole('button', { name: 'All lessons' }).click();
     await ui.page.getByLabel('I have no kubectl').check();
     await ui.page.getByRole('button', { name: lessons[8].title }).click();
-    // An earlier test has taken this lesson, so the console first offers to undo it.
-    await ui.page.getByRole('button', { name: 'Start the lesson' }).click();
+    // An earlier test has left this lesson's objects.
+    await ui.page.getByText('already exists').waitFor();
+    await ui.page.getByRole('button', { name: 'Set this step up' }).click();
+    await ui.learn.run(await textOf('#lessons .command pre'));
+    await ui.page.getByRole('button', { name: 'Continue' }).click();
     await ui.page.getByRole('button', { name: 'Run it from here' }).click();
     await ui.page.locator('#lessons .done').waitFor();
     const command = await textOf('#lessons .command pre');

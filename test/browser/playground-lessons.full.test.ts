@@ -37,6 +37,8 @@ const outputs = {
   '14.6': /"password":"c3dvcmRmaXNo"/,
 };
 
+const phoneSize = { width: 390, height: 844 };
+
 const notes = {
   '12.4': 'own copy: color: yellow',
   '12.6': 'a quorum confirms the read',
@@ -172,21 +174,16 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     expect(clipped).toEqual([]);
   });
 
-  it('offers to undo the steps of a lesson that was left for another', async () => {
-    const startOver = async (): Promise<void> => {
-      await openLesson(12);
-      await run(1);
-      await run(1);
-      await ui.screenshot('reset');
-      await ui.button('Start the lesson').click();
-      await run(1);
-      await drawer().getByText('step 2 of').waitFor();
-      await ui.button('All lessons').click();
-    };
-    await startOver();
+  it('sets up the first step of a lesson that was left for another', async () => {
+    await openLesson(12);
+    await ui.runStep(0);
+    await ui.button('All lessons').click();
     await openLesson(1);
     await ui.button('All lessons').click();
-    await startOver();
+    await openLesson(12);
+    await ui.setUpStep('configmaps/light already exists');
+    await ui.runStep(0);
+    await ui.button('All lessons').click();
     expect(await ui.terminalText()).toMatch(/configmap\/light deleted.*configmap\/light created/);
   });
 
@@ -194,7 +191,7 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     expect(await drawer().getByText('✓ done').count()).toBe(lessons.length);
   });
 
-  it('detects typed commands, and tells how to remove a wrongly added member', async () => {
+  it('detects typed commands, and sets the step up again after a wrongly added member', async () => {
     const { steps } = lessons[17];
     const typeStep = async (n: number): Promise<void> => {
       await ui.type(steps[n].command);
@@ -208,12 +205,9 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
         await ui.untilIdle();
       } while (/unhealthy cluster/.test(await ui.terminalText()));
     };
-    const undo = async (mistake: string): Promise<void> => {
-      await drawer().getByText(mistake).waitFor();
-      await ui.screenshot(mistake);
+    const undo = async (): Promise<void> => {
+      await ui.setUpStep('but this step needs a removed member');
       expect(await drawer().locator('.done').count()).toBe(4);
-      await run(1);
-      await drawer().getByText(mistake).waitFor({ state: 'detached' });
     };
     await ui.open('#lesson=18');
     await ui.console.setSpeed('Real time');
@@ -221,9 +215,9 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     await add('--learner --peer-urls=http://127.0.0.1:2384');
     await ui.type(steps[5].command);
     await ui.expectOutput(/Member (\w+) was added.*2384.*remove ?\1/);
-    await undo('wrong peer URL');
+    await undo();
     await add('--peer-urls=$url');
-    await undo('without --learner');
+    await undo();
     await typeStep(4);
     await typeStep(5);
     await ui.page
@@ -232,23 +226,35 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
       .waitFor();
   });
 
-  it('gives typed commands the whole pane, and offers the command of a skipped step', async () => {
+  it('runs a skipped step without explaining it, and starts again', async () => {
     const { steps } = lessons[0];
     await ui.open('#lesson=1-what-is-stored');
     await ui.console.setSpeed('Real time');
     await ui.button('Skip').click();
     await ui.button('Skip').click();
-    await drawer().getByText('needs the result of step 2').waitFor();
-    await ui.screenshot('remedy');
-    await ui.type(steps[1].command);
-    await drawer().locator('.remedy').waitFor({ state: 'detached' });
-    await ui.untilIdle();
+    await drawer().getByText('Read the key from the store.').waitFor();
+    expect(await drawer().locator('.done > p').allTextContents()).toEqual(['Skipped.', 'Skipped.']);
     await ui.type(steps[2].command);
     await drawer().getByText('step 4 of').waitFor();
     await ui.expectOutput(/create_revision/);
     await ui.button('Start again').click();
-    await drawer().getByText('To start again, first undo them').waitFor();
+    await ui.runStep(0);
+    await ui.runStep(1);
   });
+
+  for (const [name, size] of Object.entries({ laptop: laptopSize, phone: phoneSize }))
+    it(`does not call an early deletion undone, on a ${name}`, async () => {
+      await ui.page.setViewportSize(size);
+      await ui.open('#lesson=13');
+      await ui.console.setSpeed('Real time');
+      await ui.runStep(0);
+      await ui.type('k delete cm treasure');
+      await ui.setUpStep('configmaps/treasure does not exist', name);
+      for (const index of [1, 2, 3, 4]) await ui.runStep(index);
+      await ui.expectOutput(/gold: "100"/);
+      await ui.screenshot(`restored-${name}`);
+      await ui.page.setViewportSize(laptopSize);
+    });
 
   it('offers three members if a lesson is opened while five are starting', async () => {
     await ui.page.goto('about:blank');

@@ -107,6 +107,14 @@ export class PlaygroundPage {
     await this.untilIdle();
   }
 
+  /** Waits until the open lesson names this difference, and then for the end of the set-up. */
+  async setUpStep(difference: string, screenshotName = difference): Promise<void> {
+    await this.page.locator('#lessons .error', { hasText: difference }).waitFor();
+    await this.screenshot(screenshotName.replace(/\W+/g, '-'));
+    await this.button('Set this step up').click();
+    await this.page.locator('#lessons section[aria-live]:not(:has(.error))').waitFor();
+  }
+
   /** Saves the page, if CONSOLE_SCREENSHOTS names a directory. */
   async screenshot(name: string): Promise<void> {
     const directory = process.env['CONSOLE_SCREENSHOTS'];

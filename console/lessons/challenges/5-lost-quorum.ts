@@ -38,5 +38,4 @@ export const lostQuorum: Challenge = {
   recap:
     'Two running members are a quorum only if they can reach each other. Until the third is back, the cluster tolerates no further failure.',
   cleanup: 'frontdesk learn heal && kubectl delete configmap back-online',
-  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -38,5 +38,4 @@ export const leaderInMinority: Challenge = {
   recap:
     'A quorum of five is three. The old leader and its follower can copy an entry, but never commit it. The other three elect a leader in a later term, and only their side accepts writes.',
   cleanup: 'frontdesk learn heal && kubectl delete configmap which-side',
-  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -66,5 +66,4 @@ export const sickCluster: Challenge = {
   recap:
     'The full store stopped the writes. The member that was cut off stopped none, but one more failure would have ended the quorum. Its `has_leader` metric and `etcdctl endpoint health --cluster` both reveal such a member.',
   cleanup: 'frontdesk learn heal && kubectl delete configmap archive all-clear',
-  undo: [{ type: 'heal', member: 'all' }],
 };

@@ -5,7 +5,7 @@ import type { Lesson } from '../lesson.js';
 
 export interface Challenge extends Pick<
   Lesson,
-  'title' | 'focus' | 'goal' | 'introduction' | 'recap' | 'undo' | 'monitor'
+  'title' | 'focus' | 'goal' | 'introduction' | 'recap' | 'monitor'
 > {
   /** The numbers of the lessons that teach what the challenge needs. */
   readonly lessons: readonly number[];

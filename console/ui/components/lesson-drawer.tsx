@@ -13,8 +13,8 @@ import { ChallengeView } from './challenge-view.js';
 import { ClusterSizeNotice } from './cluster-size-notice.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
-import { CurrentStep, FinishedStep, markdown } from './lesson-step.js';
-import { resetCommandsOf, type Lesson } from '../../lessons/lesson.js';
+import { CurrentStep, FinishedStep, markdown, SetUp } from './lesson-step.js';
+import type { Lesson } from '../../lessons/lesson.js';
 import { embedder } from '../state/embedder.js';
 import { LessonCommand } from './lesson-command.js';
 
@@ -60,7 +60,7 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
     // The button that had the focus is gone, so the keyboard continues at the new step.
     const isFocusLost = document.activeElement === document.body;
     if (isEmbedded && isFocusLost) content.current?.focus({ preventScroll: true });
-  }, [isOpen, title, openLesson?.progress, openLesson?.step]);
+  }, [isOpen, title, openLesson?.progress, openLesson?.step, openLesson?.setUp]);
   useEffect(() => {
     // The command appears below the choices, which may be the last thing that fits.
     if (openLesson?.choice === undefined) return;
@@ -71,7 +71,7 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
   const onKeyDown = (event: KeyboardEvent): void => {
     // Keep key presses in the drawer from triggering the page's shortcuts.
     event.stopPropagation();
-    if (event.key === 'Escape' || event.key === 'l') lessons.toggle();
+    if (event.key === 'Escape') lessons.toggle();
   };
   return (
     <aside
@@ -230,10 +230,12 @@ function LessonView({ app, lessons }: DrawerProps) {
   const openLesson = lessons.current.value;
   if (openLesson === undefined) return null;
   const { lesson } = openLesson.progress;
-  if (openLesson.needsReset === true) return <LessonReset lessons={lessons} lesson={lesson} />;
-  const next = lesson.steps[openLesson.step];
+  const isSettingUp = openLesson.setUp !== undefined;
+  const next = isSettingUp ? undefined : lesson.steps[openLesson.step];
   const { canKill = false, members = [] } = app.hello.value ?? {};
-  const isUnsupported = lesson.needs !== undefined && !(canKill && members.length >= 3);
+  const isUnsupported =
+    (lesson.needs !== undefined && !canKill) || (lesson.needs === 'members' && members.length < 3);
+  const isTooLarge = lesson.focus === 'raft' && members.length > 3;
   return (
     <>
       <p>
@@ -250,11 +252,12 @@ function LessonView({ app, lessons }: DrawerProps) {
         />
       ))}
       {isUnsupported && <UnsupportedNotice app={app} />}
-      {!isUnsupported && lesson.focus === 'raft' && <ClusterSizeNotice app={app} needed={3} />}
-      {!isUnsupported && next && (
+      {isTooLarge && <ClusterSizeNotice app={app} needed={3} />}
+      {isSettingUp && <SetUp app={app} lessons={lessons} progress={openLesson.progress} />}
+      {!isUnsupported && !isTooLarge && next && (
         <CurrentStep key={openLesson.step} app={app} lessons={lessons} step={next} />
       )}
-      {next === undefined && <LessonEnd lessons={lessons} lesson={lesson} />}
+      {!isSettingUp && next === undefined && <LessonEnd lessons={lessons} lesson={lesson} />}
     </>
   );
 }
@@ -267,21 +270,6 @@ const UnsupportedNotice = ({ app }: Pick<DrawerProps, 'app'>) =>
       This lesson needs a three-member cluster started by <code>frontdesk learn</code>.
     </p>
   );
-
-const LessonReset = ({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) => (
-  <section>
-    <p>You have taken steps of this lesson before. To start again, first undo them:</p>
-    {resetCommandsOf(lesson).map((command) => (
-      <LessonCommand key={command} text={lessons.commandLine(command)} terminal="first" />
-    ))}
-    <p class="step-actions">
-      When that has finished:
-      <button type="button" onClick={lessons.confirmReset}>
-        Start the lesson
-      </button>
-    </p>
-  </section>
-);
 
 function LessonEnd({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) {
   const nextLesson = lessonAfter(lesson);

@@ -1,11 +1,12 @@
 // Renders a lesson step: its explanation, its command, and an optional button with the same effect.
 import {
-  isObserved,
+  joinCommands,
   secondTerminalHint,
   type LessonStep,
   type Prediction,
-  type Remedy,
 } from '../../lessons/lesson.js';
+import type { LessonProgress } from '../../lessons/progress.js';
+import { isTyped } from '../../lessons/results.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { embedder } from '../state/embedder.js';
@@ -16,6 +17,8 @@ interface CurrentStepProps {
   readonly lessons: LessonsState;
   readonly step: LessonStep;
 }
+
+const setUpTitle = 'If the command fails: cleans up, and repeats the earlier steps';
 
 export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const { mayControl = false, canKill = false } = app.hello.value ?? {};
@@ -30,11 +33,24 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
   const showsCommand = canKill || !command.startsWith('frontdesk learn');
-  const remedy = lessons.remedy.value;
-  const confirm = lessons.confirm.bind(lessons, step);
+  const differences = lessons.differences.value;
+  if (differences !== '')
+    return (
+      <section aria-live="polite">
+        <p>{markdown(step.instruction)}</p>
+        <p class="error">This step cannot work as described. {withInlineCode(differences)}</p>
+        <p class="step-actions">
+          <button type="button" class="start" onClick={lessons.setUp}>
+            Set this step up
+          </button>
+          <button type="button" onClick={lessons.skip}>
+            Skip
+          </button>
+        </p>
+      </section>
+    );
   return (
     <section aria-live="polite">
-      {remedy && <RemedyNotice key={remedy.problem} lessons={lessons} remedy={remedy} />}
       <p>{markdown(step.instruction)}</p>
       {prediction && (
         <Question
@@ -48,7 +64,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
         <LessonCommand
           text={lessons.commandLine(command)}
           terminal={keepsRunning ? 'second' : 'first'}
-          {...(isObserved(step) && { onRun: () => embedder.value?.showConsole() })}
+          {...(!isTyped(step) && { onRun: () => embedder.value?.showConsole() })}
         />
       )}
       {control && !mayControl && (
@@ -63,11 +79,14 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
             Run it from here
           </button>
         )}
-        {!isObserved(step) && !isAsking && (
-          <button type="button" onClick={confirm}>
+        {isTyped(step) && !isEmbedded && !isAsking && (
+          <button type="button" onClick={lessons.confirmTyped}>
             I have typed it
           </button>
         )}
+        <button type="button" title={setUpTitle} onClick={lessons.setUp}>
+          Set this step up
+        </button>
         {lessons.current.value?.step !== 0 && (
           <button type="button" onClick={lessons.restart}>
             Start again
@@ -81,25 +100,39 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   );
 }
 
-function RemedyNotice({ lessons, remedy }: { lessons: LessonsState; remedy: Remedy }) {
-  const { problem, command, keepsRunning = false, step } = remedy;
-  const isEmbedded = embedder.value !== undefined;
+interface SetUpProps extends Omit<CurrentStepProps, 'step'> {
+  readonly progress: LessonProgress;
+}
+
+/** Stands in for the current step while the commands of earlier steps run. */
+export function SetUp({ app, lessons, progress: { setUpCommands, position } }: SetUpProps) {
+  const purpose =
+    position.setUp === 'last step'
+      ? 'The next step needs the result of the skipped one.'
+      : 'The set-up ends all faults, deletes what this lesson has created, and repeats the earlier steps.';
+  if (embedder.value !== undefined)
+    return (
+      <section class="running" role="status">
+        <p>{purpose} Wait for the commands in the terminal…</p>
+      </section>
+    );
+  const commands = setUpCommands.filter(
+    ({ command }) => app.hello.value?.canKill === true || !command.startsWith('frontdesk learn'),
+  );
   return (
-    <div class="remedy">
-      <p class="error">{withInlineCode(problem)}</p>
-      <LessonCommand
-        text={lessons.commandLine(command)}
-        terminal={keepsRunning ? 'second' : 'first'}
-      />
-      {keepsRunning && !isEmbedded && <p>Run it in a second terminal.</p>}
-      {step && !isObserved(step) && !isEmbedded && (
-        <p class="step-actions">
-          <button type="button" onClick={lessons.confirm.bind(lessons, step)}>
-            I have typed this one
-          </button>
-        </p>
+    <section>
+      <p>{purpose} Paste this line into your terminal. Some of its commands may print errors.</p>
+      <LessonCommand text={lessons.forClient(joinCommands(commands))} />
+      {commands.some(({ keepsRunning }) => keepsRunning) && (
+        <p>{withInlineCode('It starts a command in the background, which `fg` brings back.')}</p>
       )}
-    </div>
+      <p class="step-actions">
+        When it has finished:
+        <button type="button" onClick={lessons.finishSetUp}>
+          Continue
+        </button>
+      </p>
+    </section>
   );
 }
 

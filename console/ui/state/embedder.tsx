@@ -18,5 +18,10 @@ export interface Embedder {
 /** While this is set, each lesson step has a Run button. */
 export const embedder = signal<Embedder | undefined>(undefined);
 
-/** The embedding page sets this to each command line that has ended in one of its terminals. */
-export const endedCommand = signal<string | undefined>(undefined);
+export interface EndedCommand {
+  readonly line: string;
+  readonly exitCode: number;
+}
+
+/** The embedding page sets this to each command that has ended in one of its terminals. */
+export const endedCommand = signal<EndedCommand | undefined>(undefined);

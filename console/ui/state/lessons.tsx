@@ -3,41 +3,25 @@
 import { signal } from '@preact/signals';
 import type { Challenge } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
-import { fillVariables, type Lesson, type LessonStep, type Remedy } from '../../lessons/lesson.js';
+import { fillVariables, startUpSeconds, type LessonEvent } from '../../lessons/lesson.js';
 import { lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
-import { detectActions } from '../../lessons/actions.js';
 import { ClusterState } from '../../lessons/cluster-state.js';
-import type { ConsoleEvent, ControlCommand, Time } from '../../events.js';
+import { isSameCommand } from '../../lessons/results.js';
+import type { ConsoleEvent, Time } from '../../events.js';
 import type { Hello, ListedKey } from '../../api-types.js';
-import { embedder } from './embedder.js';
-
-interface OpenLesson extends LessonPosition {
-  readonly beganAt: Time;
-  /** The index of the learner's choice in the lesson's prediction. */
-  readonly choice?: number | undefined;
-  /** Set until the learner has removed what an earlier attempt left in the cluster. */
-  readonly needsReset?: boolean | undefined;
-}
+import { embedder, type EndedCommand } from './embedder.js';
+import {
+  loadLessons,
+  loadTab,
+  saveLessons,
+  saveTab,
+  type OpenLesson,
+  type SavedTab,
+} from './saved-lessons.js';
 
 type TrackedLesson = OpenLesson & { readonly progress: LessonProgress };
-
-interface SavedLessons {
-  /** The titles of the completed lessons and challenges. */
-  readonly done: readonly string[];
-  /** The types of the control commands that a step has offered. */
-  readonly introduced: readonly string[];
-  readonly lacksKubectl?: boolean | undefined;
-  /** The lesson that is open. */
-  readonly now?: (OpenLesson & { readonly title: string }) | undefined;
-  /** The titles of the lessons that may have left objects in the cluster. */
-  readonly attempted?: readonly string[] | undefined;
-  /** The title of the lesson or challenge whose faults and settings may still be in effect. */
-  readonly inEffect?: string | undefined;
-  /** The cluster in which the steps of those lessons were made. */
-  readonly cluster?: Pick<Hello, 'kubeconfig' | 'startedAt'> | undefined;
-}
 
 /** A completed step that playback has not reached yet. */
 interface UnrevealedStep {
@@ -48,14 +32,15 @@ interface UnrevealedStep {
 
 /** A write is reported as held before its entry has reached the disks, which the text describes. */
 const heldRevealDelayMs = 500;
-/** A command passes through states that would call for a remedy if they lasted. */
-const remedyDelayMs = 1000;
-/** The time for the previous lesson's undo and the end of its watch to appear in the events. */
-const undoDelayMs = 2000;
-const storageKey = 'frontdesk-lessons';
+/** The events of a command that has ended arrive within this time. */
+const eventsDelayMs = 1000;
+/** The slowest results, such as the restart of two members, take about this long. */
+const resultDelayMs = 15_000;
 const drawerWidth = 380;
 /** The minimum page width next to the drawer. In a narrower window, the drawer covers the page. */
 const minPageWidth = 760;
+
+const delay = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 export class LessonsState {
   readonly isOpen = signal(false);
@@ -67,40 +52,40 @@ export class LessonsState {
   readonly done = signal<ReadonlySet<string>>(new Set());
   readonly introduced = signal<ReadonlySet<string>>(new Set());
   readonly measured = signal<readonly WriteLatency[]>([]);
-  /** The command that the learner has to run before that of the current step can work. */
-  readonly remedy = signal<Remedy | undefined>(undefined);
+  /** How the cluster differs from the precondition of the current step. */
+  readonly differences = signal('');
   /** If set, the commands are shown with `frontdesk` in place of `kubectl`. */
-  readonly lacksKubectl = signal(false);
-  /** The `undo` commands of what the learner has left. The caller sends and removes them. */
-  readonly pendingUndo = signal<readonly ControlCommand[]>([]);
-  /**
-   * The lesson that the learner has left for the list. It can be resumed until another one opens,
-   * which may change the cluster and ends the command in the second terminal.
-   */
+  readonly lacksKubectl = signal(loadLessons().lacksKubectl === true);
+  /** The lesson that the learner has left for the list. It can be resumed until another one opens. */
   #suspended: TrackedLesson | undefined;
-  readonly #attempted: Set<string>;
-  #inEffect: string | undefined;
   /** The current state, which playback may not have reached. */
   #clusterState = new ClusterState();
   /** While the server replays its buffered events, that state is one of the past. */
   #isReplaying = true;
-  #connectedAt = 0;
-  #remedyTimer: number | undefined;
+  #pendingDifferences: { readonly text: string; readonly timer: number } | undefined;
   #latency = new WriteLatencyTracker();
-  #cluster: SavedLessons['cluster'];
+  #cluster: SavedTab['cluster'];
   /** The time of the newest event, in the members' clock. */
   #latestEventAt = 0;
 
   constructor() {
-    const { done, introduced, now, attempted, inEffect, cluster, lacksKubectl = false } = load();
-    this.#inEffect = inEffect;
-    this.#attempted = new Set(attempted);
-    this.lacksKubectl.value = lacksKubectl;
-    this.introduced.value = new Set(introduced);
-    this.done.value = new Set(done);
+    const { open, cluster } = loadTab();
     this.#cluster = cluster;
-    const lesson = lessons.find(({ title }) => title === now?.title);
-    if (lesson && now) this.current.value = { ...now, progress: new LessonProgress(lesson, now) };
+    const lesson = lessons.find(({ title }) => title === open?.title);
+    if (lesson && open) {
+      const { step, skipped, since, setUp } = open;
+      const progress = new LessonProgress(lesson, { step, skipped, since, setUp });
+      this.current.value = { ...open, progress };
+    }
+    this.#mergeSaved();
+    addEventListener('focus', () => {
+      this.#mergeSaved();
+    });
+  }
+
+  /** The command of a suspended lesson's step may still be running. */
+  get #progress(): LessonProgress | undefined {
+    return (this.current.peek() ?? this.#suspended)?.progress;
   }
 
   /** Returns the width that the drawer takes from a window of the given width. */
@@ -127,102 +112,61 @@ export class LessonsState {
     // `frontdesk learn` opens on the lessons, but a reconnect must not open them again.
     if (canKill && this.#latestEventAt === 0 && embedder.peek() === undefined)
       this.isOpen.value = true;
-    this.#latestEventAt = Math.max(this.#latestEventAt, now);
-    this.#clusterState = new ClusterState();
-    this.#isReplaying = true;
-    this.#connectedAt = now;
-    this.#latency = new WriteLatencyTracker();
     const before = this.#cluster;
-    const open = this.current.value;
+    const isReconnect = before?.startedAt === startedAt;
     this.#cluster = { kubeconfig, startedAt };
-    if (before?.startedAt === startedAt) return;
+    this.#latestEventAt = Math.max(this.#latestEventAt, now);
+    this.#clusterState = new ClusterState(isReconnect ? this.#clusterState.settings : undefined);
+    this.#isReplaying = true;
+    this.#latency = new WriteLatencyTracker();
+    this.#progress?.check(this.#clusterState);
+    if (isReconnect) return;
+    this.#suspended = undefined;
+    const open = this.current.value;
+    if (open === undefined) return;
     // A restarted console replays the store's history, which must not complete any step. A new
     // cluster lacks the objects of the earlier steps.
-    const isSameCluster = kubeconfig !== '' && before?.kubeconfig === kubeconfig;
-    this.#suspended = undefined;
-    if (!isSameCluster) {
-      this.#attempted.clear();
-      this.#inEffect = this.challenge.peek()?.title;
-    }
-    if (open === undefined) return;
-    const { lesson, position: saved } = open.progress;
-    const position = { ...(isSameCluster ? saved : { step: 0, skipped: [] }), since: now };
-    const choice = isSameCluster ? open.choice : undefined;
-    if (!isSameCluster) {
-      // Revealing a step of the old cluster would show a later step than the one that is awaited.
-      this.unrevealed.value = [];
-      this.measured.value = [];
-    }
-    this.current.value = {
-      ...position,
-      beganAt: now,
-      choice,
-      needsReset: isSameCluster && open.needsReset,
-      progress: new LessonProgress(lesson, position),
-    };
+    if (kubeconfig !== '' && before?.kubeconfig === kubeconfig) this.finishSetUp();
+    else this.#start(open.progress.lesson.title);
   }
 
   /** @param keys The store's keys after the replay, or none if they could not be read. */
   finishReplay(keys: readonly ListedKey[]): void {
     this.#clusterState.addListedKeys(keys);
     this.#isReplaying = false;
-    this.#advance(this.#latestEventAt, (progress) => {
-      this.#checkEffects(progress);
-    });
-    this.#showRemedy();
+    this.#advance({ type: 'keys-listed' }, this.#latestEventAt);
+    this.#showDifferences(0);
   }
 
   handleEvents(events: readonly ConsoleEvent[]): void {
-    const cluster = this.#clusterState;
     for (const event of events) {
       this.#latestEventAt = Math.max(this.#latestEventAt, event.at);
       this.#latency.handleEvent(event);
-      cluster.handleEvent(event);
-      this.#advance(event.at + (event.type === 'held' ? heldRevealDelayMs : 0), (progress) => {
-        for (const action of detectActions(event, cluster)) progress.handleAction(action, cluster);
-        // The store's history can arrive after the buffered events.
-        if (event.at > this.#connectedAt) this.#checkEffects(progress, event.at);
-      });
+      this.#clusterState.handleEvent(event);
+      this.#advance(event, event.at + (event.type === 'held' ? heldRevealDelayMs : 0));
     }
-    this.#scheduleRemedy();
+    // A command passes through states that would differ from the precondition if they lasted.
+    this.#showDifferences(this.#progress?.isUnderway === true ? resultDelayMs : eventsDelayMs);
   }
 
-  /** If `update` changes the position, the new one is shown when playback reaches `revealAt`. */
-  #advance(revealAt: Time, update: (progress: LessonProgress) => void): void {
-    // The command of a suspended lesson's step may still be running.
-    const { progress, needsReset } = this.current.value ?? this.#suspended ?? {};
-    if (progress === undefined || needsReset === true) return;
-    const before = progress.position;
-    update(progress);
-    if (progress.position === before) return;
+  /** If the event completes the step, that is shown when playback reaches `revealAt`. */
+  #advance(event: LessonEvent, revealAt: Time): void {
+    const progress = this.#progress;
+    const before = progress?.position;
+    progress?.handleEvent(event, this.#clusterState);
+    if (progress === undefined || progress.position === before) return;
     this.unrevealed.value = [...this.unrevealed.value, { position: progress.position, revealAt }];
     this.#save();
   }
 
-  #checkEffects(progress: LessonProgress | undefined, now = this.#latestEventAt): void {
-    if (!this.#isReplaying) progress?.checkEffects(this.#clusterState, now);
-  }
-
-  #findRemedy(): Remedy | undefined {
-    const progress = this.#isReplaying ? undefined : this.current.peek()?.progress;
-    return progress?.findRemedy(this.#clusterState);
-  }
-
-  #showRemedy(): void {
-    window.clearTimeout(this.#remedyTimer);
-    this.#remedyTimer = undefined;
-    this.remedy.value = this.#findRemedy();
-  }
-
-  /** Hides a remedy as soon as it has worked, but shows a new one only after a delay. */
-  #scheduleRemedy(): void {
-    const [shown, found] = [this.remedy.peek(), this.#findRemedy()];
-    if (found !== undefined && found.problem === shown?.problem) return;
-    if (found === undefined) this.#showRemedy();
-    else {
-      this.remedy.value = undefined;
-      this.#remedyTimer ??= window.setTimeout(this.#showRemedy.bind(this), remedyDelayMs);
-    }
+  /** Hides a difference as soon as it has ended, but shows a new one only after the delay. */
+  #showDifferences(delayMs: number): void {
+    const text = this.#isReplaying ? '' : (this.#progress?.differences.join(' ') ?? '');
+    if (delayMs > 0 && text === this.#pendingDifferences?.text) return;
+    window.clearTimeout(this.#pendingDifferences?.timer);
+    this.differences.value = delayMs === 0 ? text : '';
+    const timer = window.setTimeout(() => (this.differences.value = text), delayMs);
+    this.#pendingDifferences = { text, timer };
   }
 
   /** Shows the steps and measurements that were complete at this time. */
@@ -236,7 +180,9 @@ export class LessonsState {
     )
       this.measured.value = measured;
     const steps = this.unrevealed.value;
-    const reached = steps.findLast(({ revealAt }) => revealAt <= time);
+    // A step is never shown before an earlier one.
+    const firstHidden = steps.findIndex(({ revealAt }) => revealAt > time);
+    const reached = firstHidden < 0 ? steps.at(-1) : steps[firstHidden - 1];
     if (reached === undefined) return;
     this.unrevealed.value = steps.slice(steps.indexOf(reached) + 1);
     this.#update(reached.position);
@@ -244,88 +190,96 @@ export class LessonsState {
 
   /** Opens a lesson or a challenge, or returns to the list if `title` is undefined. */
   select(title: string | undefined): void {
-    if (title !== undefined && title !== this.#inEffect) this.#requestUndo();
     const left = this.current.peek() ?? this.#suspended;
-    const isResumable = left !== undefined && !left.progress.isOver;
+    const isResumable = left?.progress.step !== undefined;
     this.challenge.value = challenges.find((each) => each.title === title);
-    // A challenge has no steps that would tell whether the learner has changed the cluster.
-    if (this.challenge.value !== undefined) this.#inEffect = title;
     this.#suspended = title === undefined && isResumable ? left : undefined;
-    this.unrevealed.value = [];
     if (isResumable && left.progress.lesson.title === title) {
-      this.current.value = { ...left, ...left.progress.position };
-      this.#update({});
+      this.current.value = left;
+      this.#showPosition();
       return;
     }
-    const lesson = lessons.find((each) => each.title === title);
-    if (title === undefined) this.current.value = undefined;
-    else this.#start(lesson, this.#attempted.has(title));
-    this.#update({});
+    this.#start(title);
     // A watch of the previous lesson or of the playground's first screen would appear in this one.
     // A challenge with a counter may still have its own client there.
     if (title !== undefined && this.challenge.value?.counter === undefined)
       embedder.peek()?.interrupt('second');
   }
 
-  #requestUndo(): void {
-    const left = [...lessons, ...challenges].find(({ title }) => title === this.#inEffect);
-    this.#inEffect = undefined;
-    // The server rejects a release if no write is held.
-    const commands = (left?.undo ?? []).filter(
-      ({ type }) => type !== 'release' || this.#clusterState.isWriteHeld,
-    );
-    this.pendingUndo.value = [...this.pendingUndo.peek(), ...commands];
-  }
-
-  /** Offers the commands that undo the open lesson, after which it starts again. */
+  /** Returns to the first step, and sets that up. */
   readonly restart = (): void => {
-    this.unrevealed.value = [];
-    this.#start(this.current.value?.progress.lesson, true);
-    this.#update({});
+    this.#start(this.#progress?.lesson.title);
+    this.setUp();
   };
 
-  /** Begins the first step, after the learner has removed what an earlier attempt left. */
-  readonly confirmReset = (): void => {
-    const lesson = this.current.value?.progress.lesson;
-    this.#attempted.delete(lesson?.title ?? '');
-    this.#start(lesson, false);
-    this.#update({});
-  };
-
-  #start(lesson: Lesson | undefined, needsReset: boolean): void {
-    const beganAt = this.#latestEventAt;
-    const progress = lesson && LessonProgress.begin(lesson, beganAt);
-    if (progress && !needsReset) this.#checkEffectsAfterUndo(progress);
+  #start(title: string | undefined): void {
+    const lesson = lessons.find((each) => each.title === title);
+    const position = { step: 0, skipped: [], since: this.#latestEventAt };
+    const progress = lesson && new LessonProgress(lesson, position);
+    progress?.check(this.#clusterState);
     this.#latency = new WriteLatencyTracker();
     this.measured.value = [];
-    this.current.value = progress && { ...progress.position, beganAt, needsReset, progress };
+    this.current.value = progress && { ...position, beganAt: position.since, progress };
+    this.#showPosition();
   }
 
-  #checkEffectsAfterUndo(progress: LessonProgress): void {
-    progress.isAwaitingUndo = true;
-    // This records which effects are absent, so that the learner can complete their steps at once.
-    this.#checkEffects(progress);
-    window.setTimeout(() => {
-      progress.isAwaitingUndo = false;
-      this.#advance(this.#latestEventAt, this.#checkEffects.bind(this));
-      this.#scheduleRemedy();
-    }, undoDelayMs);
+  readonly setUp = (): void => {
+    this.#progress?.beginSetUp();
+    void this.#runSetUp();
+  };
+
+  readonly skip = (): void => {
+    this.#progress?.skip();
+    void this.#runSetUp();
+  };
+
+  /** Without an embedding page, the learner pastes the commands, and then presses a button. */
+  async #runSetUp(): Promise<void> {
+    this.#showPosition();
+    const [page, progress] = [embedder.peek(), this.#progress];
+    if (page === undefined || progress === undefined) return;
+    const { position, setUpCommands } = progress;
+    const isCurrent = (): boolean => this.#progress?.position === position;
+    if (position.setUp === 'all steps') page.interrupt('second');
+    page.interrupt('first');
+    for (const { command, keepsRunning } of setUpCommands) {
+      const running = page.runCommand(command, keepsRunning ? 'second' : 'first');
+      await (keepsRunning ? delay(startUpSeconds * 1000) : running);
+      if (!isCurrent()) return;
+    }
+    await delay(eventsDelayMs);
+    if (isCurrent()) this.finishSetUp();
   }
 
-  markSolved({ title }: Challenge): void {
-    this.done.value = new Set([...this.done.value, title]);
-    this.#save();
+  readonly finishSetUp = (): void => {
+    this.#progress?.finishSetUp(this.#latestEventAt, this.#clusterState);
+    this.#showPosition();
+  };
+
+  /** Shows the progress at once, without waiting for playback. */
+  #showPosition(): void {
+    this.unrevealed.value = [];
+    this.#update(this.#progress?.position ?? {});
+    this.#showDifferences(0);
+  }
+
+  markSolved({ title }: Pick<Challenge, 'title'>): void {
+    this.done.value = new Set([...this.done.peek(), title]);
+    this.#mergeSaved();
   }
 
   setLacksKubectl(lacksKubectl: boolean): void {
     this.lacksKubectl.value = lacksKubectl;
-    this.#save();
+    saveLessons({ lacksKubectl });
   }
 
   /** Returns a lesson's command line for the client that the learner has. */
   commandLine(command: string): string {
-    const lesson = this.current.value?.progress.lesson;
-    const line = lesson ? fillVariables(lesson, command, this.#clusterState) : command;
+    const lesson = this.#progress?.lesson;
+    return this.forClient(lesson ? fillVariables(lesson, command, this.#clusterState) : command);
+  }
+
+  forClient(line: string): string {
     return this.lacksKubectl.value ? line.replaceAll('kubectl ', 'frontdesk ') : line;
   }
 
@@ -333,97 +287,46 @@ export class LessonsState {
     this.#update({ choice });
   }
 
-  confirm(step: LessonStep): void {
-    const progress = (this.current.value ?? this.#suspended)?.progress;
-    if (progress === undefined) return;
-    progress.confirm(step);
-    this.#checkEffects(progress);
-    const { position } = progress;
-    const previous = this.unrevealed.value.at(-1);
-    if (previous === undefined) this.#update(position);
-    else this.unrevealed.value = [...this.unrevealed.value, { ...previous, position }];
-  }
-
-  /** Confirms the current step, or a skipped one, if its command has run in a terminal. */
-  confirmCommand(line: string): void {
-    const { progress, needsReset } = this.current.value ?? this.#suspended ?? {};
-    if (needsReset === true) return;
-    const typed = line.trim().replace(/\s+/g, ' ');
-    const step = progress?.lesson.steps.find(({ command }) => typed === this.commandLine(command));
-    if (step !== undefined) this.confirm(step);
-  }
-
-  readonly skip = (): void => {
-    const progress = this.current.value?.progress;
-    progress?.skip(this.#latestEventAt);
-    this.#checkEffects(progress);
-    this.#update(progress?.position ?? {});
+  /** The console cannot see the learner's own terminal, so it takes the learner's word. */
+  readonly confirmTyped = (): void => {
+    this.#advance({ type: 'typed' }, 0);
   };
 
+  handleEndedCommand({ line, exitCode }: EndedCommand): void {
+    const command = this.#progress?.step?.command;
+    if (command !== undefined && isSameCommand(line, command))
+      this.#advance({ type: 'typed', hasFailed: exitCode !== 0 }, 0);
+  }
+
   #update(changes: Partial<OpenLesson>): void {
-    const openLesson = this.current.value && { ...this.current.value, ...changes };
-    this.current.value = openLesson;
-    this.#showRemedy();
-    const control = openLesson?.progress.lesson.steps[openLesson.step]?.control;
+    const open = this.current.value && { ...this.current.value, ...changes };
+    this.current.value = open;
+    const control = open?.progress.lesson.steps[open.step]?.control;
     if (control) this.introduced.value = new Set([...this.introduced.value, control.type]);
     this.#save();
   }
 
   #save(): void {
-    const { progress, beganAt = 0, choice, needsReset } = this.current.value ?? {};
-    const { lesson, position, isOver } = progress ?? this.#suspended?.progress ?? {};
-    if (lesson && position && position.step > position.skipped.length) {
-      this.#inEffect = lesson.title;
-      if (isOver === true && lesson.cleanup === undefined) this.#attempted.delete(lesson.title);
-      else this.#attempted.add(lesson.title);
-    }
-    if (progress?.isOver === true && progress.position.skipped.length === 0)
-      this.done.value = new Set([...this.done.value, progress.lesson.title]);
-    const { step = 0, skipped = [], since = 0 } = progress?.position ?? {};
-    save({
-      done: [...this.done.value],
-      introduced: [...this.introduced.value],
-      now: progress && {
-        title: progress.lesson.title,
-        step,
-        skipped,
-        since,
-        beganAt,
-        choice,
-        needsReset,
-      },
-      attempted: [...this.#attempted],
-      inEffect: this.#inEffect,
-      cluster: this.#cluster,
-      lacksKubectl: this.lacksKubectl.value,
-    });
+    const { progress, beganAt = 0, choice } = this.current.peek() ?? {};
+    const open = progress && {
+      ...progress.position,
+      title: progress.lesson.title,
+      beganAt,
+      choice,
+    };
+    saveTab({ open, cluster: this.#cluster });
+    const tracked = this.#progress;
+    if (tracked && tracked.step === undefined) this.markSolved(tracked.lesson);
+    else this.#mergeSaved();
   }
-}
 
-function load(): SavedLessons {
-  try {
-    const cookie = new RegExp(`(?:^|; )${storageKey}=([^;]*)`).exec(document.cookie)?.[1];
-    const text =
-      cookie === undefined ? localStorage.getItem(storageKey) : decodeURIComponent(cookie);
-    // Safe because `save` wrote it, though possibly in an older version.
-    const saved = JSON.parse(text ?? '') as Partial<SavedLessons>;
-    const { done = [], introduced = [], now, attempted, inEffect, cluster, lacksKubectl } = saved;
-    return { done, introduced, attempted, inEffect, cluster, lacksKubectl, now: cluster && now };
-  } catch {
-    return { done: [], introduced: [] };
-  }
-}
-
-/** Uses a cookie, because localStorage belongs to one port and each start has another. */
-function save(saved: SavedLessons): void {
-  const value = encodeURIComponent(JSON.stringify(saved));
-  const yearSeconds = 365 * 24 * 3600;
-  document.cookie = `${storageKey}=${value}; Max-Age=${yearSeconds}; SameSite=Strict`;
-  if (document.cookie.includes(`${storageKey}=`)) return;
-  try {
-    // Chromium keeps no cookie for a page that is opened as a file.
-    localStorage.setItem(storageKey, JSON.stringify(saved));
-  } catch {
-    // The browser allows no storage, so the progress lasts as long as the page.
+  /** Combines this tab's completed lessons with those that other tabs have saved. */
+  #mergeSaved(): void {
+    const saved = loadLessons();
+    const done = new Set([...(saved.done ?? []), ...this.done.peek()]);
+    const introduced = new Set([...(saved.introduced ?? []), ...this.introduced.peek()]);
+    this.done.value = done;
+    this.introduced.value = introduced;
+    saveLessons({ done: [...done], introduced: [...introduced] });
   }
 }

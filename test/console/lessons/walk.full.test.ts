@@ -1,10 +1,13 @@
 // Runs every lesson with the real kubectl against a real cluster. Each command must complete its
-// own step and no other.
+// own step and no other, and the line that sets a step up must work in bash.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
-import { resetCommandsOf } from '../../../console/lessons/lesson.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { joinCommands, listSetUpCommands } from '../../../console/lessons/lesson.js';
 import { lessons, numberOf } from '../../../console/lessons/lessons.js';
+import { isTyped } from '../../../console/lessons/results.js';
+import { until } from '../../support/until.js';
 import { LearnProcess } from '../../support/servers/learn-process.js';
 import { Viewer, type ViewerStream } from '../viewer.js';
 import { LessonFollower } from './lesson-follower.js';
@@ -43,21 +46,21 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
   async (_, lesson) => {
     expect(lesson.steps.filter(({ prediction }) => prediction)).toHaveLength(1);
     const follower = new LessonFollower(lesson, stream.events);
-    const completedSteps = (): number => follower.position.step;
+    const completedSteps = (): number => follower.progress.position.step;
     for (const [n, { command, keepsRunning, etcdctl }] of lesson.steps.entries()) {
       expect({ command, step: completedSteps() }).toEqual({ command, step: n });
-      // The leader adds a member only when the voters have been connected for five seconds.
-      if (command.includes('--learner')) await learn.run('sleep 5');
-      expect({ command, remedy: follower.remedy }).toEqual({ command, remedy: undefined });
+      expect({ command, differences: follower.progress.differences }).toEqual({
+        command,
+        differences: [],
+      });
       const output = learn.run(command);
       if (!keepsRunning)
         expect(await output).toMatch(storageOutputs[`${numberOf(lesson)}.${n + 1}`] ?? '');
-      follower.confirm(lesson.steps[n]);
+      if (isTyped(lesson.steps[n])) follower.confirmTyped();
       await stream.until(() => completedSteps() > n);
       if (etcdctl && hasEtcdctl)
         expect(await learn.run(`${etcdctl.command} && echo OK`)).toMatch(/\S\s+OK\n$/);
     }
-    expect(follower.position.skipped).toEqual([]);
     learn.interrupt();
     if (lesson.cleanup !== undefined) await learn.run(lesson.cleanup);
     expect(await readdir(learn.workDir)).toEqual([]);
@@ -65,13 +68,22 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
   timeoutMs,
 );
 
-it(
-  'lesson 3 can start again after it was left in the view of an old revision',
-  async () => {
-    const { steps } = lessons[2];
-    for (const { command } of steps.slice(0, -1)) await learn.run(command);
-    await learn.run(resetCommandsOf(lessons[2]).join('\n'));
-    expect(await learn.run(steps[0].command)).toBe('configmap/price created\n');
+it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
+  'the pasted line sets up the last step of "%s", also when it is pasted again',
+  async (_, lesson) => {
+    const index = lesson.steps.length - 1;
+    const step = lesson.steps[index];
+    for (let count = 0; count < 2; count++) {
+      // A command in the background would keep the output open.
+      await learn.run(`{ ${joinCommands(listSetUpCommands(lesson, index))}; } > ~/set-up.log 2>&1`);
+    }
+    await sleep(1000);
+    const follower = new LessonFollower(lesson, stream.events, index);
+    expect(follower.progress.differences).toEqual([]);
+    await learn.run(step.command);
+    if (isTyped(step)) follower.confirmTyped();
+    await until(() => follower.progress.step === undefined, 30_000);
+    if (lesson.cleanup !== undefined) await learn.run(lesson.cleanup);
   },
-  timeoutMs,
+  2 * timeoutMs,
 );

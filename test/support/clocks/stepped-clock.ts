@@ -18,6 +18,11 @@ export class SteppedClock implements Clock {
     return this.tasks.length;
   }
 
+  /** The time of the next timer, or Infinity. */
+  get nextDueMs(): number {
+    return Math.min(...this.tasks.map(({ dueMs }) => dueMs));
+  }
+
   now(): number {
     return this.nowMs;
   }

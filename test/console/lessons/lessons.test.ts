@@ -1,5 +1,4 @@
 import { expect, it } from '@jest/globals';
-import { challenges } from '../../../console/lessons/challenges/challenges.js';
 import { findLinkedLesson, lessonFragment, lessons } from '../../../console/lessons/lessons.js';
 
 it('a link has the number in the course, and opens its lesson', () => {
@@ -12,31 +11,6 @@ it('a link opens the lesson with its title, or else the one with its number in t
   expect(findLinkedLesson('4')?.title).toBe('What apply stores');
   expect(findLinkedLesson('13-what-apply-stores')?.title).toBe('What apply stores');
   expect(['', '0', '19', '5-none'].filter(findLinkedLesson)).toEqual([]);
-});
-
-it('a step needs only earlier steps', () => {
-  const wrong = lessons.flatMap(({ steps }) =>
-    steps.filter(({ needs = [] }, index) => needs.some((number) => number < 1 || number > index)),
-  );
-  expect(wrong).toEqual([]);
-});
-
-it.each([
-  [
-    /learn (kill|pause|cut-|partition|slow-disk|limit-space|\w+-watches|heal)/,
-    { type: 'heal', member: 'all' },
-  ],
-  [/learn hold/, { type: 'unhold', breakpoint: 'followers' }],
-  [/learn hold/, { type: 'release', id: '' }],
-  [/learn start-controllers/, { type: 'controllers', isRunning: false }],
-  [/learn start-encryption/, { type: 'storage', action: 'stop-encryption' }],
-])('each lesson or challenge that runs %s is undone by %j', (pattern, command) => {
-  const matching = [
-    ...lessons.filter(({ steps }) => steps.some((step) => pattern.test(step.command))),
-    ...challenges.filter(({ solution }) => solution.some((line) => pattern.test(line))),
-  ];
-  for (const { title, undo } of matching)
-    expect({ title, undo }).toEqual({ title, undo: expect.arrayContaining([command]) });
 });
 
 it('no command of a lesson is longer than 100 characters', () => {

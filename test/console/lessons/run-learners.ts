@@ -1,0 +1,29 @@
+// Runs seeded learners in a child process, which frees the stores of the killed members at its end.
+// To repeat a run: node dist/test/console/lessons/run-learners.js LESSON:SEED...
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+const script = fileURLToPath(import.meta.url);
+
+/** Resolves to the transcripts of the learners who failed. */
+export async function runLearners(runs: readonly string[]): Promise<string> {
+  const options = { maxBuffer: 2 ** 26 };
+  const { stdout } = await promisify(execFile)(process.execPath, [script, ...runs], options);
+  return stdout;
+}
+
+if (process.argv[1] === script) {
+  const { lessons } = await import('../../../console/lessons/lessons.js');
+  const { Learner } = await import('./learner.js');
+  const { takeLesson } = await import('./seeded-learners.js');
+  let report = '';
+  for (const run of process.argv.slice(2)) {
+    const [number, seed] = run.split(':').map(Number);
+    await Learner.use((learner) => takeLesson(learner, lessons[number - 1], seed)).catch(
+      (error) => (report += `=== ${run}: ${error.message}\n`),
+    );
+  }
+  // A killed member has never closed its handles.
+  process.stdout.write(report, () => process.exit(0));
+}

@@ -1,0 +1,81 @@
+// Takes the lessons in the simulated playground. `Learner` rejects after a false explanation.
+import { expect, it } from '@jest/globals';
+import { lessons, numberOf } from '../../../console/lessons/lessons.js';
+import { Learner } from './learner.js';
+import { runLearners } from './run-learners.js';
+
+const timeoutMs = 300_000;
+
+it(
+  'each lesson tells the truth to a seeded learner, who finishes it',
+  async () => {
+    expect(await runLearners(lessons.map((lesson) => `${numberOf(lesson)}:1`))).toBe('');
+  },
+  timeoutMs,
+);
+
+it(
+  'a learner who follows the whole course in one cluster needs no set-up',
+  () =>
+    Learner.use(async (learner) => {
+      for (const lesson of lessons) {
+        learner.open(lesson);
+        for (const step of lesson.steps) await learner.type(step);
+        expect(learner.explained).toEqual(lesson.steps.map((_, n) => n + 1));
+        if (lesson.cleanup !== undefined) await learner.type({ command: lesson.cleanup });
+      }
+    }),
+  timeoutMs,
+);
+
+it.each([
+  {
+    title: 'a deletion before the snapshot is not called undone',
+    number: 13,
+    commands: [1, 3, 2, 4],
+    explained: [1],
+    differences: ['`configmaps/treasure` does not exist.'],
+  },
+  {
+    title: 'a prediction about the old color gets no verdict if the key was never stored',
+    number: 12,
+    commands: [2, 4],
+    explained: [],
+    differences: ['The cluster has a cut-off member, but this step needs no fault.'],
+  },
+  {
+    title: "the scheduler's write does not complete the update of a Pod",
+    number: 2,
+    commands: [1, 'frontdesk learn start-controllers'],
+    explained: [1],
+    differences: [
+      'The controllers are running.',
+      '`pods/demo` is not as the earlier steps leave it.',
+    ],
+  },
+  {
+    title: 'k and cm stand for kubectl and configmap',
+    number: 3,
+    commands: [1, 'k get cm price -oyaml > price.yaml', 3],
+    explained: [1, 2, 3],
+    differences: [],
+  },
+  {
+    title: 'a restore with etcdutl counts',
+    number: 13,
+    commands: [1, 2, 3, 'etcdutl snapshot restore backup.db --data-dir restored'],
+    explained: [1, 2, 3, 4],
+    differences: [],
+  },
+])('$title, and the lesson can be finished', ({ number, commands, explained, differences }) =>
+  Learner.use(async (learner) => {
+    const lesson = lessons[number - 1];
+    learner.open(lesson);
+    for (const command of commands)
+      await learner.type(typeof command === 'string' ? { command } : lesson.steps[command - 1]);
+    expect(learner.explained).toEqual(explained);
+    expect(learner.progress.differences).toEqual(differences);
+    while (learner.progress.step !== undefined) await learner.finishStep();
+    expect(learner.explained).toHaveLength(lesson.steps.length);
+  }),
+);
