@@ -40,6 +40,13 @@ beforeAll(async () => {
       await run('snapshot', 'save', pathOf(`${name}-unsealed.db`));
       fs.writeFileSync(pathOf(`${name}.key`), (await run('snapshot', 'key')).stdout);
       await run('snapshot', 'save', pathOf(`${name}.db`));
+      // The key is replaced, which makes the first key file outdated.
+      fs.copyFileSync(pathOf(`${name}.key`), pathOf(`${name}-both.key`));
+      fs.appendFileSync(
+        pathOf(`${name}-both.key`),
+        (await run('snapshot', 'key', '--force')).stdout,
+      );
+      await run('snapshot', 'save', pathOf(`${name}-later.db`));
     });
   const line = fs.readFileSync(pathOf('own.key'), 'utf8');
   fs.writeFileSync(pathOf('windows.key'), `\ufeff ${line.trim()} \r\n`, 'utf16le');
@@ -79,6 +86,7 @@ const readTree = (directory) =>
 it.each([
   ['own.db', 'foreign.key', 'no', ['--force'], /needs the recovery key \w+, but .* has \w+/],
   ['own.db', 'foreign.key', 'own', [], /needs the recovery key/],
+  ['own-later.db', 'own.key', 'no', [], /needs the recovery key .* a replacement of the key/],
   ['own.db', 'damaged.key', 'no', ['--force'], /is damaged, or is not a recovery key/],
   ['own.db', 'empty.key', 'own', [], /is damaged, or is not a recovery key/],
   ['own.db', 'own.json', 'no', [], /is damaged, or is not a recovery key/],
@@ -99,6 +107,7 @@ it.each([
 
 it.each([
   ['own.db', 'windows.key', 'no', 'own', /^$/],
+  ['own-later.db', 'own-both.key', 'no', 'own', /^$/],
   ['own.db', 'own.key', 'rotated', 'own', /^$/],
   ['own.db', 'no key', 'own', 'own', /^$/],
   ['own.db', 'own.key', 'new CA', 'foreign', /has another CA/],

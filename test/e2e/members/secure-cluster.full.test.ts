@@ -9,12 +9,12 @@ import { createPeerCertificate } from '../../../apiserver/pki/certificates.js';
 import { issueMemberCertificate } from '../../../apiserver/pki/member-certificate.js';
 import { caCommonName, saveReceivedCa, validity } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { sectionCommands } from '../../docs/run-procedure.js';
 import { lastRelease } from '../../release/releases.js';
 import { createClusterCa, issueNonMembers } from '../../support/certificates/cluster-ca.js';
 import { itNeeding } from '../../support/needing.js';
 import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
 import { until } from '../../support/until.js';
+import { formCluster, startBalancer } from './machine-cluster.js';
 import { balancerAddress, capture, createMachines, describeWithMachines } from './machines.js';
 
 const timeoutMs = 600_000;
@@ -30,18 +30,6 @@ const listMembers = async (machine) =>
 const listPeerUrls = async (machine) =>
   (await listMembers(machine)).flatMap(({ peerUrls }) => peerUrls);
 const killAll = (machines) => Promise.all(machines.map(({ server }) => server.stop('SIGKILL')));
-
-async function startBalancer(hub, [a]) {
-  const [commands] = sectionCommands('docs/guides/run-on-etcd.md', 'Add the load balancer');
-  const config = /<<EOF\n([^]*?)EOF/
-    .exec(commands)[1]
-    .replace('127.0.0.10', balancerAddress)
-    .replaceAll('127.0.0.1', '10.1.0.');
-  fs.writeFileSync(join(hub.directory, 'haproxy.cfg'), config);
-  fs.copyFileSync(a.pathOf('pki/ca.crt'), join(hub.directory, 'ca.crt'));
-  hub.spawn('haproxy', '-db', '-f', 'haproxy.cfg');
-  await until(() => hub.shell('ss -ltn').includes(':6443'));
-}
 
 function startWriter(hub, [a]) {
   const script = fileURLToPath(new URL('secret-writer.js', import.meta.url));
@@ -73,21 +61,6 @@ async function isAdmitted(hub, address, port, pair) {
     ? { cert: pair.certificate, key: pair.key, rejectUnauthorized: false, ALPNProtocols: ['h2'] }
     : {};
   return (await hub.run(process.execPath, '-e', script, JSON.stringify(options))) === 'true';
-}
-
-/** Returns a function that gives the flags of each machine, which all get again at later starts. */
-async function formCluster([a, ...others], ...common) {
-  const [commands] = sectionCommands('docs/guides/run-a-cluster.md', 'Run on several machines');
-  const [first, createToken, further] = commands.replace(/ +#.*/g, '').split('\n');
-  const flagsOf = (machine) => {
-    const command = machine === a ? first : further.replace('TOKEN', token);
-    const words = command.replace(/10\.1\.0\.\d/, machine.address).split(' ');
-    return [...words.slice(2), ...common];
-  };
-  await a.serve(flagsOf(a));
-  const token = await a.frontdesk(...createToken.split(' ').slice(1));
-  for (const machine of others) await machine.serve(flagsOf(machine));
-  return flagsOf;
 }
 
 let releaseDirectory, releaseMain;

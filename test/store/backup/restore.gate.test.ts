@@ -195,7 +195,7 @@ describe('restoreBackup', () => {
     for (const size of [0, 1, 32, 512, 4_096, whole.length - 4_096, whole.length - 1]) {
       fs.writeFileSync(join(dir, 'cut'), whole.subarray(0, size));
       await expect(restoreTo(join(dir, 'never'), { file: join(dir, 'cut') })).rejects.toThrow(
-        size < 32 ? /is empty|has no bbolt header/ : /is damaged|has no SHA-256 at its end/,
+        size === 0 ? /it is empty/ : /is damaged|has no SHA-256 at its end/,
       );
     }
     expect(fs.readdirSync(dir).filter((name) => name.startsWith('never'))).toEqual([]);

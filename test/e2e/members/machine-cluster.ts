@@ -1,0 +1,35 @@
+// Starts a cluster and its load balancer on machines, with the commands of the manual.
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { sectionCommands } from '../../docs/run-procedure.js';
+import { until } from '../../support/until.js';
+import { balancerAddress } from './machines.js';
+
+export async function startBalancer(hub, machines) {
+  const [a] = machines;
+  const [commands] = sectionCommands('docs/guides/run-on-etcd.md', 'Add the load balancer');
+  const config = /<<EOF\n([^]*?)EOF/
+    .exec(commands)[1]
+    .replace('127.0.0.10', balancerAddress)
+    .replaceAll(/127\.0\.0\.1(\d)/g, (_, number) => machines[number - 1].address);
+  fs.writeFileSync(join(hub.directory, 'haproxy.cfg'), config);
+  fs.copyFileSync(a.pathOf('pki/ca.crt'), join(hub.directory, 'ca.crt'));
+  const balancer = hub.spawn('haproxy', '-db', '-f', 'haproxy.cfg');
+  await until(() => hub.shell('ss -ltn').includes(':6443'));
+  return balancer;
+}
+
+/** Returns a function that gives the flags of each machine, which all get again at later starts. */
+export async function formCluster([a, ...others], ...common) {
+  const [commands] = sectionCommands('docs/guides/run-a-cluster.md', 'Run on several machines');
+  const [first, createToken, further] = commands.replace(/ +#.*/g, '').split('\n');
+  const flagsOf = (machine) => {
+    const command = machine === a ? first : further.replace('TOKEN', token);
+    const words = command.replace(/10\.1\.0\.\d/, machine.address).split(' ');
+    return [...words.slice(2), ...common];
+  };
+  await a.serve(flagsOf(a));
+  const token = await a.frontdesk(...createToken.split(' ').slice(1));
+  for (const machine of others) await machine.serve(flagsOf(machine));
+  return flagsOf;
+}
