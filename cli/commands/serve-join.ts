@@ -32,7 +32,7 @@ import {
 } from '../client/token-credentials.js';
 import { logLine } from '../output/stderr-log.js';
 
-/** What differs between a token and a kubeconfig. */
+/** A token and a kubeconfig each provide these. */
 interface JoinSource {
   /** It starts each message, and so never includes a secret. */
   readonly name: string;

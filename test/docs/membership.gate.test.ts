@@ -89,8 +89,7 @@ describeWithEtcd(
     issue 1
     renew
     export FRONTDESK_PEER_{CERT_FILE=a.crt,KEY_FILE=a.key,TRUSTED_CA_FILE=ca.crt}
-    export FRONTDESK_{CERT_FILE=a.crt,KEY_FILE=a.key}
-    ${startThree.replaceAll('http:', 'https:')}
+    ${startThree.replaceAll('http:', 'https:').replace(':2379', '$& --cert-file=a.crt --key-file=a.key')}
     issue 0
     cp renewed.crt a.crt
     eventually has_logged 'failed to reload file'

@@ -22,4 +22,11 @@ export const upgradeSteps: readonly UpgradeStep[] = [
   });`,
     after: `  expect(await validateManifests({ paths: '.' })).toMatchObject(passed);`,
   },
+  {
+    entry: 'refuses certificate flags that it ignored',
+    file: 'test/docs/membership.long.test.ts',
+    before: `export FRONTDESK_{CERT_FILE=a.crt,KEY_FILE=a.key}
+    \${startThree.replaceAll('http:', 'https:')}`,
+    after: `\${startThree.replaceAll('http:', 'https:').replace(':2379', '$& --cert-file=a.crt --key-file=a.key')}`,
+  },
 ];

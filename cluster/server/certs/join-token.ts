@@ -2,8 +2,8 @@
 //
 //   fdjoin1.ADDRESS.CA_HASH.EXPIRY.SECRET
 //
-// The secret is an HMAC of the expiry under the CA's private key, so nothing is stored. Only a holder
-// of that key can create a token, whoever may write to the store, and a new CA ends all tokens.
+// The secret is an HMAC of the expiry under the CA's private key, so nothing is stored. Write access
+// to the store therefore cannot create a token, and a new CA revokes all tokens.
 import {
   createHash,
   createHmac,

@@ -26,7 +26,7 @@ export interface PeerTls extends TlsRules {
   readonly insecureSkipVerify?: boolean;
   /** The name that each peer's certificate must have, in place of the host of its URL. */
   readonly serverName?: string;
-  /** What the operator should do about a peer whose certificate is from another CA. */
+  /** The advice that is logged for a peer whose certificate is from another CA. */
   readonly otherCaAdvice?: string;
   /** Returns the settings for a new connection, if the certificates can be renewed. */
   readonly latest?: () => PeerTls;
