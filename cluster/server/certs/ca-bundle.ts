@@ -9,12 +9,13 @@ import type { KeyValueStore } from '../../../store/index.js';
 import { buildAuthenticationInfo } from '../auth/extension-apiserver-authentication.js';
 import type { Credentials } from './credential-files.js';
 import type { Log } from '../logger.js';
+import type { ShutdownStack } from '../shutdown-stack.js';
 import { publishAndWatch } from './shared-ca-bundle.js';
 
 export interface CaBundleDeps {
   readonly store: KeyValueStore;
   readonly clock: Clock;
-  readonly lifetime: { readonly signal: AbortSignal };
+  readonly lifetime: Pick<ShutdownStack, 'signal' | 'defer'>;
   readonly credentials: Credentials;
   readonly log: Log;
 }
@@ -102,7 +103,10 @@ export async function openCaBundle(
     renewed: notify,
     serve: ({ listener, authenticator }, onChange) => {
       let pending = Promise.resolve();
+      // The caller may delete the kubeconfig's directory as soon as the server has stopped.
+      lifetime.defer(() => pending.catch(() => undefined));
       updateConsumers = () => {
+        if (lifetime.signal.aborted) return Promise.resolve();
         const { clientAuthorities, proxyAuthorities } = credentials;
         const userCas = [...caCertificates, ...clientAuthorities];
         listener.reloadTls(credentials.serving ?? pki.serving, [...userCas, ...proxyAuthorities]);

@@ -115,8 +115,7 @@ export class TestServer {
     this.admin.destroy();
     this.anonymous.destroy();
     await this.server.stop();
-    // After a reload of certificates, the server may still be writing its kubeconfig.
-    await rm(this.folder, { recursive: true, force: true, maxRetries: 3 });
+    await rm(this.folder, { recursive: true, force: true });
   }
 }
 
