@@ -1,9 +1,9 @@
 // Indexes the objects of one kind by the attributes that clients select. An index is built when a
-// request first needs it, so a kind that is never selected has none.
+// request first needs it. Only the index of Pods by node is built ahead of any request.
 import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
 import type { Clock } from '../../../runtime/time/clock.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import type { Attribute } from './attribute.js';
+import { fieldAttribute, type Attribute } from './attribute.js';
 import type { WatchFilter } from './cache-watcher.js';
 import { createEntryTree, type EntryTree } from './entry-range.js';
 import type { EntryTable } from './entry-table.js';
@@ -22,6 +22,9 @@ const minShareToWait = 0.25;
 const maxValueLength = 253;
 /** Reading an attribute can parse the object, which costs this many times as much as sending it. */
 const parseCostFactor = 4;
+
+export const nodeNameField = 'spec.nodeName';
+const nodeName = fieldAttribute(nodeNameField);
 
 /** An object's key in an index is this prefix and its path. The length keeps values apart. */
 export const indexPrefixOf = (value: string): string =>
@@ -80,13 +83,20 @@ export class EntryIndexes {
     if (!hasAtLeast(minIndexedObjects)) return undefined;
     const builds: Promise<void>[] = [];
     for (const { attribute } of equalities) {
-      const index = this.#indexes.get(attribute.id) ?? this.#tryCreate(table, attribute);
-      if (index === undefined || index.state === 'failed') continue;
-      this.#indexes.set(attribute.id, index);
-      if (index.state === 'building') builds.push(index.built);
+      const index = this.#buildOrRenew(table, attribute);
+      if (index?.state === 'building') builds.push(index.built);
     }
     const shouldWait = builds.length > 0 && hasAtLeast(table.size * minShareToWait);
     return shouldWait ? Promise.all(builds) : undefined;
+  }
+
+  /**
+   * Builds or renews the index by node, which every kubelet needs, as upstream's cache has it from
+   * the start. If memory is tight, it is left to the first request.
+   */
+  prepareForKubelets(table: EntryTable): void {
+    if (table.size >= minIndexedObjects && !this.#memory.isAtLeast('tight'))
+      this.#buildOrRenew(table, nodeName);
   }
 
   /** Must be called for every change to the table. */
@@ -105,6 +115,12 @@ export class EntryIndexes {
 
   clear(): void {
     this.#indexes.clear();
+  }
+
+  #buildOrRenew(table: EntryTable, attribute: Attribute): EntryIndex | undefined {
+    const index = this.#indexes.get(attribute.id) ?? this.#tryCreate(table, attribute);
+    if (index !== undefined && index.state !== 'failed') this.#indexes.set(attribute.id, index);
+    return index;
   }
 
   #tryCreate(table: EntryTable, attribute: Attribute): EntryIndex | undefined {

@@ -17,7 +17,7 @@ import { tooLargeVersion } from './version-errors.js';
 import type { PreparedWatch, Stop } from './watch-cache-types.js';
 import type { WatchFilter, CacheWatcherOptions } from './cache-watcher.js';
 import { CacheSnapshot } from './cache-snapshot.js';
-import { EntryIndexes } from './entry-indexes.js';
+import { EntryIndexes, nodeNameField } from './entry-indexes.js';
 import { ExpiringMap } from './expiring-map.js';
 import type { FinishedWrite } from './fan-out.js';
 import { unpooled } from '../../../runtime/memory/unpooled.js';
@@ -276,11 +276,17 @@ export class WatchCache {
     }
     this.#changedAt = kv.modRevision;
     this.#indexes.update(before, after);
+    this.#prepareNodeIndex();
     if (after !== undefined && before !== undefined && isRecreated(event, before, after)) {
       this.#notify(event, path, before, undefined);
       this.#notify(event, path, undefined, after);
     } else this.#notify(event, path, before, after);
     if (after !== undefined) after.decoded = undefined;
+  }
+
+  #prepareNodeIndex(): void {
+    if (nodeNameField in this.kind.selectableFields)
+      this.#indexes.prepareForKubelets(this.#entries);
   }
 
   #notify(
@@ -399,6 +405,7 @@ export class WatchCache {
     this.#loadedAt = revision;
     this.#changedAt = revision;
     this.#watchers.restart(revision);
+    this.#prepareNodeIndex();
     for (const { event, path } of queued) this.apply(event, path);
   }
 }

@@ -48,7 +48,8 @@ describe('a list with a selector', () => {
 
   it('scans if eight other indexes exist, until one has been unused for ten minutes', async () => {
     const { cache, clock } = await openWithPods();
-    for (let key = 0; key < 8; key++) expect(await countVisited(cache, `k${key}=x`)).toBe(0);
+    // The index by node is the eighth.
+    for (let key = 0; key < 7; key++) expect(await countVisited(cache, `k${key}=x`)).toBe(0);
     clock.advance(599_999);
     expect(await countVisited(cache, 'app=v7')).toBe(200);
     clock.advance(1);
@@ -79,6 +80,43 @@ describe('a list with a selector', () => {
     const scanned = await list(cache, { selects: filter.selects });
     expect(scanned.entries).toHaveLength(29);
     expect((await indexed).entries.map(describeEntry)).toEqual(scanned.entries.map(describeEntry));
+  });
+});
+
+describe('the index of Pods by node', () => {
+  /** Unlike a list, `candidates` builds no index. */
+  const countCandidates = (cache: WatchCache): number =>
+    cache.candidates(filterOf('', 'spec.nodeName=n1')).length;
+
+  async function waitForIndex(cache: WatchCache): Promise<number> {
+    for (let iteration = 0; iteration < 50 && countCandidates(cache) > 1; iteration++)
+      await setImmediate();
+    return countCandidates(cache);
+  }
+
+  it('is built without a request, whether the Pods are written or loaded', async () => {
+    const { cache, otherCache, write } = await openWithPods();
+    await write([putPod('a/bound', {}, 'n1')]);
+    await list(otherCache, {});
+    expect([await waitForIndex(cache), await waitForIndex(otherCache)]).toEqual([1, 1]);
+  });
+
+  it('is renewed by a change', async () => {
+    const { cache, clock, write } = await openWithPods();
+    clock.advance(599_999);
+    await write([putPod('a/bound', {}, 'n1')]);
+    clock.advance(599_999);
+    expect(await waitForIndex(cache)).toBe(1);
+  });
+
+  it('is left to the first request while memory is tight', async () => {
+    const { cache, write } = await openWithPods();
+    cache.memory.level = 'tight';
+    cache.memory.reclaim();
+    await write([putPod('a/bound', {}, 'n1')]);
+    expect(await waitForIndex(cache)).toBe(201);
+    await list(cache, filterOf('', 'spec.nodeName=n1'));
+    expect(countCandidates(cache)).toBe(1);
   });
 });
 
