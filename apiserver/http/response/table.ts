@@ -45,15 +45,16 @@ export const tableOfObject = (
 ): Uint8Array => encodeUtf8(objectTable(resource, entry, options, true));
 
 /**
- * The maximum input parsed per chunk, however short the rows are. Each row also counts as
- * `rowOverheadBytes`.
+ * The maximum input parsed per event-loop iteration, however short the rows are. Each row also
+ * counts as `rowOverheadBytes`.
  */
-const maxBytesPerChunk = 1024 * 1024;
+const maxBytesPerIteration = 1024 * 1024;
 const rowOverheadBytes = 10 * 1024;
+const noBytes = new Uint8Array(0);
 
 /**
  * Generates a Table lazily. Ten thousand Pods take a quarter of a second, which must not block
- * other requests.
+ * other requests. An empty chunk only lets those run, because a write costs more than a few rows.
  */
 export function* tableChunks(
   resource: Resource,
@@ -71,9 +72,9 @@ export function* tableChunks(
     isFirst = false;
     writeRow(builder, { resource, columns, options }, entry);
     bytesRead += entry.bytes.length + rowOverheadBytes;
-    if (!builder.isFull && bytesRead < maxBytesPerChunk) continue;
+    if (!builder.isFull && bytesRead < maxBytesPerIteration) continue;
     bytesRead = 0;
-    yield builder.take();
+    yield builder.isFull ? builder.take() : noBytes;
   }
   builder.text(']}\n');
   yield builder.take();
@@ -98,7 +99,7 @@ function inRowOrder(resource: Resource, entries: readonly ListedEntry[]): readon
   const { rowOrder } = resource;
   if (rowOrder === undefined) return entries;
   const size = entries.reduce((sum, { bytes }) => sum + bytes.length, 0);
-  if (size > maxBytesPerChunk) return entries;
+  if (size > maxBytesPerIteration) return entries;
   const sortKeyOf = (entry: ListedEntry): number => rowOrder(parseForCells(resource, entry.bytes));
   return entries
     .map((entry) => ({ entry, sortKey: sortKeyOf(entry) }))

@@ -155,16 +155,24 @@ async function writeChunks(
     if (response.destroyed) return;
     context.responseBytes += chunk.length;
     // Yield even without backpressure, because a short chunk may have been slow to generate.
-    if (response.write(chunk)) await yieldToEventLoop();
+    if (chunk.length === 0 || response.write(chunk)) await yieldToEventLoop();
     else await waitForClient(context, waitForDrain(response));
   }
   endResponse(context);
 }
 
-/**
- * Writes chunks that share a buffer. The write callback fires once the OS has the bytes or the
- * connection is closed.
- */
+/** Resolves once the OS has the bytes or the connection is closed. */
+const writeAndFlush = (response: HttpResponse, chunk: Uint8Array): Promise<void> =>
+  new Promise((resolve) => {
+    const done = (): void => {
+      response.off('close', done);
+      resolve();
+    };
+    response.once('close', done);
+    response.write(chunk, done);
+  });
+
+/** Writes chunks that share a buffer. */
 async function writeReusedChunks(
   context: RequestContext,
   chunks: Iterable<Uint8Array>,
@@ -173,15 +181,7 @@ async function writeReusedChunks(
   for (const chunk of chunks) {
     if (response.destroyed) return;
     context.responseBytes += chunk.length;
-    const written = new Promise<void>((resolve) => {
-      const done = (): void => {
-        response.off('close', done);
-        resolve();
-      };
-      response.once('close', done);
-      response.write(chunk, done);
-    });
-    await waitForClient(context, written);
+    if (chunk.length > 0) await waitForClient(context, writeAndFlush(response, chunk));
     // Yield, so that hundreds of lists do not all build and encrypt a chunk in one iteration.
     await yieldToEventLoop();
   }
@@ -216,7 +216,7 @@ async function* yieldBetween(
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
-    yield chunk;
+    if (chunk.length > 0) yield chunk;
     await yieldToEventLoop();
   }
 }

@@ -53,6 +53,16 @@ const pod = (name: string, status: JsonObject = {}): JsonObject => ({
   status: { phase: 'Pending', ...status },
 });
 
+describe('tableChunks', () => {
+  it('pauses after each MiB of objects, but collects their short rows for one write', () => {
+    const secret = { metadata: { name: 's' }, data: { release: 'x'.repeat(2 ** 18) } };
+    const page = { entries: Array(20).fill(bytes(secret)), revision: 7 };
+    const chunks = [...tableChunks(resourceNamed('secrets'), page, options)];
+    expect(chunks.slice(0, -1).map(({ length }) => length)).toEqual([0, 0, 0, 0, 0]);
+    expect(read(chunks.at(-1)!).rows).toHaveLength(20);
+  });
+});
+
 describe('Table', () => {
   it('has the same content when it is streamed as YAML', () => {
     const page = { entries: [bytes(pod('a')), bytes(pod('b'))], revision: 7 };
