@@ -88,8 +88,9 @@ const nodeOnlyFiles = [
   'apiserver/http/response/write-response',
 ];
 
-/** The store loads these on demand, for sockets and data directories. Leaving them out saves space. */
-const omittedModules = /\/(?:etcd-api\.js|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
+/** The server loads these on demand, for sockets and data directories. Leaving them out saves space. */
+const omittedModules =
+  /\/(?:etcd-api\.js|check-encryption\.js|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
 
 /** Returns the path of a module's stand-in, which may not exist. */
 const standInOf = (/** @type {string} */ name) =>

@@ -99,6 +99,13 @@ export interface JoinTarget extends Pick<ClusterOperations, 'join'> {
 /** Settings by name. They can hold fingerprints of keys, so they are sent only to peers. */
 export type PublishedSettings = Readonly<Record<string, string>>;
 
+export interface PeerSettings {
+  readonly id: bigint;
+  readonly name: string;
+  /** Undefined if the member does not respond, or publishes none. */
+  readonly settings: PublishedSettings | undefined;
+}
+
 export interface SettingDifference {
   /** If true, a member with this difference may not join. */
   readonly mustAgree: boolean;

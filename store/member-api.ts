@@ -1,6 +1,6 @@
 // The interfaces that a member offers beyond KeyValueStore, for the etcd gRPC services, the CLI and
 // cluster operation. They follow the semantics of etcd 3.6.
-import type { ClusterOperations } from './cluster-operations.js';
+import type { ClusterOperations, PeerSettings } from './cluster-operations.js';
 import type {
   KeyValue,
   KeyValueStore,
@@ -287,6 +287,8 @@ export interface MemberApi {
   storeFor(caller?: Caller): MemberKeyValueStore;
   readonly cluster: ClusterAdmin;
   readonly operations: ClusterOperations;
+  /** Asks each other member for its settings. It works without a quorum. */
+  readPeerSettings(): Promise<readonly PeerSettings[]>;
   readonly maintenance: NodeMaintenance;
   readonly auth: AuthAdmin;
   readonly hasLeader: boolean;

@@ -33,6 +33,8 @@ export interface EncryptionDeps {
   readonly keys: () => EncryptionKeyLookup;
   /** Returns undefined for keys that do not hold API objects. */
   readonly resourceOf: (storeKey: string) => EncryptedResource | undefined;
+  /** Throws if objects of the resource must not be written with the current keys. */
+  readonly checkWrite?: (resource: EncryptedResource) => void;
 }
 
 export class EncryptingStore extends StoreDecorator implements DecryptingStore {
@@ -79,6 +81,7 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
     if (op.type !== 'put') return op;
     const resource = this.#resourceOf(op.key);
     if (resource === undefined) return op;
+    this.#encryption.checkWrite?.(resource);
     return { ...op, value: encryptValue(this.#encryption.keys()(resource), op.value, op.key) };
   }
 

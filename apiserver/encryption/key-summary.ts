@@ -1,5 +1,6 @@
 // Compares the encryption configurations of two servers that share a store.
 import { matchesResource, parsePattern } from './resource-patterns.js';
+import type { EncryptedResource } from './value-transformer.js';
 
 /**
  * The entries of an EncryptionConfiguration, with a fingerprint for each key. Like a ciphertext, a
@@ -25,16 +26,47 @@ export function compareKeys(
   ours: KeySummary,
   theirs: KeySummary,
 ): KeyDifference | undefined {
-  // Each resource is treated like the most specific of these names that matches it.
-  const names = new Set([...ours, ...theirs].flatMap(({ resources }) => resources));
-  const differences = [...names].flatMap(
-    (name) => compareResource(ownName, name, keysOf(ours, name), keysOf(theirs, name)) ?? [],
-  );
+  const differences = namesIn(ours, theirs).flatMap((name) => {
+    const resource = parsePattern(name);
+    return compareResource(ownName, name, keysOf(ours, resource), keysOf(theirs, resource)) ?? [];
+  });
   return differences.find(({ isConflict }) => isConflict) ?? differences[0];
 }
 
-function keysOf(summary: KeySummary, name: string): readonly string[] {
-  const resource = parsePattern(name);
+/** Describes a resource of which one server cannot read what the other writes, if there is one. */
+export function findUnreadableWrites(
+  ownName: string,
+  ours: KeySummary,
+  theirs: KeySummary,
+): string | undefined {
+  for (const name of namesIn(ours, theirs)) {
+    const resource = parsePattern(name);
+    if (!canReadWrites(ours, theirs, resource))
+      return `${ownName} cannot read the ${name} that it writes`;
+    if (!canReadWrites(theirs, ours, resource))
+      return `it cannot read the ${name} that ${ownName} would write`;
+  }
+  return undefined;
+}
+
+export function canReadWrites(
+  reader: KeySummary,
+  writer: KeySummary,
+  resource: EncryptedResource,
+): boolean {
+  const [writeKey = ''] = keysOf(writer, resource);
+  return keysOf(reader, resource).includes(writeKey);
+}
+
+export const canReadAllWrites = (reader: KeySummary, writer: KeySummary): boolean =>
+  namesIn(reader, writer).every((name) => canReadWrites(reader, writer, parsePattern(name)));
+
+/** Each resource is treated like the most specific of these names that matches it. */
+const namesIn = (ours: KeySummary, theirs: KeySummary): readonly string[] => [
+  ...new Set([...ours, ...theirs].flatMap(({ resources }) => resources)),
+];
+
+function keysOf(summary: KeySummary, resource: EncryptedResource): readonly string[] {
   const entry = summary.find(({ resources }) =>
     resources.some((it) => matchesResource(it, resource)),
   );

@@ -72,4 +72,6 @@ const encryptedMessage =
 const encryptedPrefix = Buffer.from('k8s:enc:');
 
 export const isEncrypted = (value: Uint8Array): boolean =>
+  // Every cached value is checked, and the first byte already rules out JSON.
+  value[0] === encryptedPrefix[0] &&
   encryptedPrefix.equals(value.subarray(0, encryptedPrefix.length));

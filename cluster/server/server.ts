@@ -17,7 +17,6 @@ import { serveCrds } from '../../apiserver/crd/crd-serving.js';
 import type { Config } from '../flags/config.js';
 import { createCsrSigner, type Pki } from '../../apiserver/pki/pki.js';
 import { firstAddress } from '../../apiserver/pki/serving-sans.js';
-import { detectLayout } from '../../apiserver/storage/detect-layout.js';
 import { Timeline } from '../../apiserver/storage/revision-timeline.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import type { Aggregation } from './aggregation.js';
@@ -39,13 +38,15 @@ import { serveApi, type ServedApi } from './serving/serve-api.js';
 import { prepareForTests, readTestRules } from './serving/test-controls.js';
 import { ShutdownStack } from './shutdown-stack.js';
 import { hintAtSimulation } from './simulation-hint.js';
-import { deferWhileAlarmed } from './storage-backend/defer-while-alarmed.js';
+import { writeAtStart } from './storage-backend/defer-while-alarmed.js';
 import { openEncryption, type Encryption } from './storage-backend/encryption.js';
+import type { KeyAgreement } from './storage-backend/key-agreement.js';
 import { openStore } from './storage-backend/open-store.js';
 import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
 import type { MemberSharedSettings } from './storage-backend/shared-settings.js';
 import { scheduleSnapshots, sealSnapshots } from './storage-backend/snapshots.js';
 import { MemberRemovedError } from './storage-backend/types.js';
+import { findStoredCluster, updateDefaultObjects, type StoredCluster } from './stored-settings.js';
 import type { ApiDeps } from '../../apiserver/api-deps.js';
 import { CollectorHandle } from '../../controllers/framework/collector-handle.js';
 import { garbageCollectorName } from '../../controllers/garbage-collector/garbage-collector.js';
@@ -135,22 +136,17 @@ async function serve(
 ): Promise<RunningServer> {
   const { host, leadership, simulation } = context;
   const { signal } = context.lifetime;
-
-  // Build the API, and store the objects that the first request needs.
-  const pki = await host.openPki(config);
-  sealSnapshots(config, context, pki);
-  const accessControl = await openAccessControl(config, context, pki);
-  const { access, bootstrapTokens, startAuthorizers } = accessControl;
-  const deps = createApi(await withDetectedLayout(config, context), context, access);
-  deps.caches.onFailure = logTaskFailure(context);
-  bootstrapTokens.open(createObjectFinder(deps));
-  const caBundle = await prepareCluster(config, context, deps, pki, controllers);
-  startAuthorizers({ resources: deps.resources, caches: deps.caches, signal });
+  const { pki, access, deps, caBundle, keyAgreement } = await buildApi(
+    config,
+    context,
+    controllers,
+  );
   const aggregation = await openAggregation(config, context, deps, caBundle);
   const aggregator = aggregation?.aggregator;
 
   // Open the port, and write the kubeconfig, which is rewritten whenever the CA bundle changes.
-  const served = await serveApi(config, { ...context, aggregator }, deps, access, pki);
+  const servingContext = { ...context, aggregator, keyAgreement };
+  const served = await serveApi(config, servingContext, deps, access, pki);
   const kubeconfigPath = await resolveKubeconfigPath(config, served.url);
   const kubeconfigs = new Kubeconfigs(served.url, caBundle, pki);
   const caConsumers = { listener: served.listener, authenticator: access.authenticator };
@@ -198,6 +194,32 @@ async function serve(
   });
 }
 
+/** Builds the API, checks the flags against the store, and stores what the first request needs. */
+async function buildApi(
+  config: Config,
+  context: ServerContext,
+  controllers: readonly Controller[],
+) {
+  const { signal } = context.lifetime;
+  const withRetry = <T>(step: () => Promise<T>): Promise<T> =>
+    retryUntilStoreAvailable(step, context.clock, context.starting);
+  const pki = await context.host.openPki(config);
+  sealSnapshots(config, context, pki);
+  const accessControl = await openAccessControl(config, context, pki);
+  const { access, bootstrapTokens, startAuthorizers } = accessControl;
+  const stored = await withRetry(() => findStoredCluster(config, context));
+  context.sharedSettings?.adoptLayout(stored.storageLayout);
+  const deps = createApi({ ...config, storageLayout: stored.storageLayout }, context, access);
+  deps.caches.onFailure = logTaskFailure(context);
+  bootstrapTokens.open(createObjectFinder(deps));
+  await withRetry(() => deps.caches.start(signal));
+  const keyAgreement = await checkKeys(config, context, deps, stored);
+  if (!stored.isNew) await updateDefaultObjects(config, context, deps, pki);
+  const caBundle = await prepareCluster(config, context, deps, pki, controllers);
+  startAuthorizers({ resources: deps.resources, caches: deps.caches, signal });
+  return { pki, access, deps, caBundle, keyAgreement };
+}
+
 /**
  * Only a server that can have peers compares its settings. The playground, which is the host with
  * its own storage, gives all members the same flags, and cannot compute a key's fingerprint.
@@ -212,16 +234,16 @@ async function openSharedSettings(
   return new MemberSharedSettings(config, encryption);
 }
 
-/** Existing keys decide the layout. `--storage-layout` applies to a new store. */
-async function withDetectedLayout(config: Config, context: ServerContext): Promise<Config> {
-  const { store, inMemory, sharedSettings, clock, starting } = context;
-  if (inMemory) return config;
-  const detect = async (): Promise<Config['storageLayout']> => {
-    const layout = await detectLayout(store, config.keyRoot, config.storageLayout);
-    await sharedSettings?.adoptStore(context, layout);
-    return layout;
-  };
-  return { ...config, storageLayout: await retryUntilStoreAvailable(detect, clock, starting) };
+/** A store in memory has no other server, and the playground gives all members the same keys. */
+async function checkKeys(
+  config: Config,
+  context: ServerContext,
+  deps: ApiDeps,
+  stored: StoredCluster,
+): Promise<KeyAgreement | undefined> {
+  if (context.inMemory || context.host.storage) return undefined;
+  const { checkEncryption } = await import('./storage-backend/check-encryption.js');
+  return checkEncryption(config, context, deps, stored);
 }
 
 /** Loads the shared keys, creates the default objects and serves the CRDs. It waits for a quorum. */
@@ -232,17 +254,15 @@ async function prepareCluster(
   pki: Pki,
   controllers: readonly Controller[],
 ): Promise<CaBundle> {
-  const { host, clock, lifetime, starting, log } = context;
+  const { host, clock, lifetime, starting } = context;
   const withRetry = <T>(step: () => Promise<T>): Promise<T> =>
     retryUntilStoreAvailable(step, clock, starting);
-  await withRetry(() => deps.caches.start(lifetime.signal));
   const caBundle = await withRetry(() => host.openCaBundle(config, context, deps.layout.root, pki));
   await withRetry(() => host.openServiceAccountTokens(config, context, deps));
   const enabled = [...coreControllers, ...controllers];
   const seeds = enabled.flatMap((controller) => controller.seeds?.({ rootCa: caBundle }) ?? []);
   const createDefaults = () => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]);
-  const deferDeps = { clock, log, signal: lifetime.signal };
-  await withRetry(() => deferWhileAlarmed('create the default objects', createDefaults, deferDeps));
+  await writeAtStart(context, 'create the default objects', createDefaults);
   await withRetry(() => serveCrds(deps, lifetime.signal));
   return caBundle;
 }

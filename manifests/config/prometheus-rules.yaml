@@ -58,6 +58,22 @@ groups:
           summary: '{{ $labels.instance }} rejects requests because of the CORRUPT alarm.'
           runbook_url: docs/guides/run-a-cluster.md#recover-from-members-with-different-data
 
+      - alert: FrontdeskEncryptionKeysDiffer
+        expr: frontdesk_encryption_key_conflict == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is not ready, because its encryption keys conflict with those of another server.'
+          runbook_url: docs/reference/security.md#change-the-keys
+
+      - alert: FrontdeskEncryptionKeyMissing
+        expr: frontdesk_undecryptable_objects > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has no key for {{ $value }} objects, so lists of their kinds fail.'
+          runbook_url: docs/guides/troubleshoot.md#an-encryption-key-is-lost
+
       - alert: FrontdeskStoreFull
         expr: frontdesk_store_alarm{alarm="NOSPACE"} == 1 or ignoring (alarm) frontdesk_heap_full == 1
         labels: { severity: critical }

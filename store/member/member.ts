@@ -6,7 +6,7 @@ import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { SnapshotScheduler } from '../backup/schedule.js';
 import type { SealKeys } from '../backup/sealed-keys.js';
 import { sleep } from '../../runtime/time/clock.js';
-import type { ClusterOperations } from '../cluster-operations.js';
+import type { ClusterOperations, PeerSettings } from '../cluster-operations.js';
 import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.js';
 import { StoreError } from '../errors.js';
 import type { Revision } from '../kv.js';
@@ -40,6 +40,7 @@ import { Operations } from './operations.js';
 import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
 import { reportTaskFailure } from './task-failure.js';
 import { reportSpace } from './notices.js';
+import { readPeerSettings } from './peer-settings.js';
 import { reportSettingDifferences } from './setting-differences.js';
 import type { Target } from './start/start-inputs.js';
 import { MembershipGuard } from './start/membership-guard.js';
@@ -242,6 +243,10 @@ export class Member implements MemberApi {
       ...peerMetrics(this.#deps, this.#hashCheck),
       ...snapshotMetrics,
     ];
+  }
+
+  readPeerSettings(): Promise<readonly PeerSettings[]> {
+    return readPeerSettings(this.#deps);
   }
 
   onLeaderChange(listener: (leader: bigint) => void): () => void {

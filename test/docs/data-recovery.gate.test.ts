@@ -47,7 +47,9 @@ describeWithEtcd('encryption at rest', () => {
     stop_servers
     rm -r frontdesk-data
     frontdesk recover --from=backup.db
-    start_server
+    fails_with 'the store has encrypted objects' node "$PROGRAM" serve
+    sed 's/aesgcm: .*/identity: {} }] }] }/' keys.yaml > identity.yaml
+    start_server --encryption-provider-config=identity.yaml
     kubectl get namespace default
     fails_with 'unable to' kubectl get secrets
     stop_servers

@@ -29,4 +29,15 @@ export const upgradeSteps: readonly UpgradeStep[] = [
     \${startThree.replaceAll('http:', 'https:')}`,
     after: `\${startThree.replaceAll('http:', 'https:').replace(':2379', '$& --cert-file=a.crt --key-file=a.key')}`,
   },
+  {
+    entry: 'give it a file whose only provider is `identity`',
+    file: 'test/docs/data-recovery.long.test.ts',
+    before: `    start_server
+    kubectl get namespace default
+    fails_with 'unable to'`,
+    after: `    sed 's/aesgcm: .*/identity: {} }] }] }/' keys.yaml > identity.yaml
+    start_server --encryption-provider-config=identity.yaml
+    kubectl get namespace default
+    fails_with 'unable to'`,
+  },
 ];

@@ -37,6 +37,8 @@ export interface MetricsDeps {
   /** Returns the number of stored objects by `plural.group`. */
   readonly storedObjects: () => Promise<ReadonlyMap<string, number>>;
   readonly auditLog: Pick<AuditLog, 'dropped' | 'rejected'> | undefined;
+  readonly undecryptableObjects: () => number;
+  readonly hasKeyConflict: () => boolean;
   readonly authMetrics: () => readonly MetricSource[];
   /** The response of /version. */
   readonly version: Readonly<Record<string, string>>;
@@ -61,6 +63,7 @@ export function createMetricsHandler(deps: MetricsDeps): Handler {
       ...(await storeFamilies(deps.store)),
       ...(deps.node ? memberFamilies(deps.node) : heapMetrics(memory)),
       await objectsFamily(deps),
+      ...encryptionFamilies(deps),
       ...deps.authMetrics(),
     ]);
     const chunks = metricsChunks(text, [...deps.requests.series]);
@@ -287,6 +290,21 @@ async function storeFamilies(store: KeyValueStore): Promise<MetricFamily[]> {
     ...(status && store.isRemote ? [alarmMetric((alarm) => status.alarms.includes(alarm))] : []),
   ];
 }
+
+const encryptionFamilies = (deps: MetricsDeps): MetricFamily[] => [
+  metric(
+    'gauge',
+    'frontdesk_undecryptable_objects',
+    'Cached objects for which the server has no encryption key.',
+    deps.undecryptableObjects(),
+  ),
+  metric(
+    'gauge',
+    'frontdesk_encryption_key_conflict',
+    "Whether the encryption keys conflict with another server's (1) or not (0).",
+    Number(deps.hasKeyConflict()),
+  ),
+];
 
 async function objectsFamily({ storedObjects }: MetricsDeps): Promise<MetricFamily> {
   const counts = await storedObjects().catch(() => new Map<string, number>());

@@ -162,6 +162,15 @@ export class WatchCacheManager implements CacheSource {
     for (const { cache } of [...this.#byResource.values()]) if (cache.hasUnreadable) cache.reset();
   }
 
+  /** Counts the cached objects for which this server has no key. */
+  countUndecryptable(): number {
+    // The caches of one path hold the same objects in different versions.
+    const counts = [...this.#byPath.values()].map((caches) =>
+      Math.max(...caches.map((cache) => cache.undecryptablePaths.size)),
+    );
+    return counts.reduce((sum, count) => sum + count, 0);
+  }
+
   /** Resolves when the caches can be read; they then follow the store until `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
     this.#advanceTo(await this.revisionFetcher.revision());

@@ -7,7 +7,7 @@ import type { CachedKind, CacheLimits, CacheSource } from './cache-source.js';
 import { StoredEntry, type EntryReader } from './entry.js';
 import { EntryTable } from './entry-table.js';
 import { Change } from './event-history.js';
-import { isUndecryptable, UnreadableValue } from '../decryption-state.js';
+import { isEncrypted, isUndecryptable, UnreadableValue } from '../decryption-state.js';
 import { mapStoreErrors, WatchesSuspendedError } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../keys.js';
 import { loadKind } from './initial-list.js';
@@ -72,6 +72,7 @@ export class WatchCache {
   #loadedAt = 0;
   /** True if an informer has met an unreadable object since the cache was loaded. */
   #hasUnreadable = false;
+  #undecryptablePaths = new Set<string>();
   #loading: Promise<void> | undefined;
   /** Set while the cache loads. The events are applied afterwards. */
   #eventsDuringLoad: { event: WatchEvent; path: string }[] | undefined;
@@ -241,7 +242,12 @@ export class WatchCache {
   }
 
   get hasUnreadable(): boolean {
-    return this.#hasUnreadable;
+    return this.#hasUnreadable || this.#undecryptablePaths.size > 0;
+  }
+
+  /** The objects for which this server has no key. */
+  get undecryptablePaths(): ReadonlySet<string> {
+    return this.#undecryptablePaths;
   }
 
   tooLarge(requested: number): ApiError {
@@ -257,6 +263,8 @@ export class WatchCache {
     const { kv, type } = event;
     if (this.#loadedAt === 0 || kv.modRevision <= this.#loadedAt) return;
     const before = this.#entries.get(path);
+    if (isEncrypted(kv.value)) this.#undecryptablePaths.add(path);
+    else this.#undecryptablePaths.delete(path);
     let after: StoredEntry | undefined;
     if (type === 'put') {
       const key = this.kind.prefix + path;
@@ -335,6 +343,7 @@ export class WatchCache {
     this.#snapshots.clear();
     this.#loadedAt = 0;
     this.#hasUnreadable = false;
+    this.#undecryptablePaths.clear();
     this.#loading = undefined;
     this.#eventsDuringLoad = undefined;
     const listeners = [...this.#listeners];
@@ -387,6 +396,7 @@ export class WatchCache {
     const queued: { event: WatchEvent; path: string }[] = [];
     this.#eventsDuringLoad = queued;
     const entries = new EntryTable();
+    const undecryptablePaths = new Set<string>();
     let revision: number;
     try {
       revision = await loadKind(this.#source.store, this.kind.prefix, (kvs) => {
@@ -394,6 +404,9 @@ export class WatchCache {
         const pageBytes = kvs.reduce((sum, { value }) => sum + value.length, 0);
         if (pageBytes <= maxConvertedPageBytes) for (const entry of page) entry.convertIfCheap();
         entries.load(page);
+        for (const { key, value } of kvs)
+          if (isEncrypted(value))
+            undecryptablePaths.add(decodeKey(key).slice(this.kind.prefix.length));
       });
     } catch (error) {
       if (this.#eventsDuringLoad === queued) this.#eventsDuringLoad = undefined;
@@ -402,6 +415,7 @@ export class WatchCache {
     if (this.#eventsDuringLoad !== queued) return; // The cache was reset during the load.
     this.#eventsDuringLoad = undefined;
     this.#entries = entries;
+    this.#undecryptablePaths = undecryptablePaths;
     this.#loadedAt = revision;
     this.#changedAt = revision;
     this.#watchers.restart(revision);

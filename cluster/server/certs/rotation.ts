@@ -19,7 +19,7 @@ import type { CaBundle, CaBundleDeps } from './ca-bundle.js';
 
 /** A Pki that always returns the latest certificates. */
 export class RenewablePki implements Pki {
-  readonly #options: Omit<PkiOptions, 'nowMs'>;
+  #options: Omit<PkiOptions, 'nowMs'>;
   #pki: Pki;
 
   private constructor(options: Omit<PkiOptions, 'nowMs'>, pki: Pki) {
@@ -47,8 +47,15 @@ export class RenewablePki implements Pki {
     return this.#pki.admin;
   }
 
-  /** Returns false if the current certificates are valid for more than a month. */
-  async renew(nowMs: number): Promise<boolean> {
+  /**
+   * Returns false if the current certificates are valid for more than a month, and cover `moreHosts`.
+   * Later renewals keep those hosts.
+   */
+  async renew(nowMs: number, moreHosts: readonly string[] = []): Promise<boolean> {
+    this.#options = {
+      ...this.#options,
+      hosts: [...new Set([...this.#options.hosts, ...moreHosts])],
+    };
     const renewed = await openPki({ ...this.#options, nowMs, current: this.#pki });
     if (renewed.serving === this.serving && renewed.admin === this.admin) return false;
     this.#pki = renewed;

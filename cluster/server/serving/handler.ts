@@ -34,6 +34,7 @@ import type { Timeline } from '../../../apiserver/storage/revision-timeline.js';
 import type { Rest } from '../../../apiserver/rest/rest-request.js';
 import { createRecorderSource } from './console.js';
 import type { HistoricalApiCache } from '../time-travel/historical-api-cache.js';
+import type { KeyAgreement } from '../storage-backend/key-agreement.js';
 import type { Authenticators } from '../auth/authenticators.js';
 import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
 import {
@@ -50,6 +51,7 @@ const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.j
 export interface HandlerDeps extends StoreRouteDeps {
   readonly config: Config;
   readonly isBackup?: true;
+  readonly keyAgreement?: Pick<KeyAgreement, 'problem'> | undefined;
   /** The API layer's dependencies, such as resources, storage and caches. */
   readonly deps: ApiDeps;
   readonly rest: Rest;
@@ -208,6 +210,8 @@ function metricsDeps(handlerDeps: HandlerDeps): MetricsDeps {
     store: apiDeps.store,
     storedObjects: () => countObjects(apiDeps),
     auditLog: handlerDeps.auditLog,
+    undecryptableObjects: () => apiDeps.caches.countUndecryptable(),
+    hasKeyConflict: () => handlerDeps.keyAgreement?.problem !== undefined,
     authMetrics: () => [
       ...handlerDeps.authenticators.metrics(),
       ...handlerDeps.authorizationMetrics(),

@@ -9,6 +9,7 @@ import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-c
 import type { Clock } from '../../../runtime/time/clock.js';
 import type { MemberApi } from '../../../store/index.js';
 import type { Log } from '../logger.js';
+import type { KeyAgreement } from '../storage-backend/key-agreement.js';
 import type { OpenStore } from '../storage-backend/types.js';
 
 export class ServerState {
@@ -32,12 +33,13 @@ const startupWaitMs = 500;
 
 interface HealthCheckDeps extends Pick<OpenStore, 'store' | 'noLeaderTimeout'> {
   readonly node?: Pick<MemberApi, 'healthProblem'> | undefined;
+  readonly keyAgreement?: Pick<KeyAgreement, 'problem'> | undefined;
   readonly clock: Clock;
   readonly caches: Pick<WatchCacheManager, 'storeRevision' | 'reached'>;
 }
 
 export function healthChecks(
-  { store, node, noLeaderTimeout, clock, caches }: HealthCheckDeps,
+  { store, node, noLeaderTimeout, keyAgreement, clock, caches }: HealthCheckDeps,
   { etcd, keyRoot }: Pick<Config, 'etcd' | 'keyRoot'>,
   state: ServerState,
 ): HealthChecks {
@@ -46,7 +48,15 @@ export function healthChecks(
     name: 'poststarthook/bootstrap',
     check: () => withTimeout(state.ready, startupWaitMs, clock),
   };
-  const lifecycleChecks: readonly HealthCheck[] = [
+  const keysAgree: HealthCheck = {
+    name: 'encryption-keys',
+    check: () => {
+      const problem = keyAgreement?.problem;
+      assert(problem === undefined, problem);
+    },
+  };
+  const serverChecks: readonly HealthCheck[] = [
+    ...(keyAgreement ? [keysAgree] : []),
     started,
     {
       name: 'shutdown',
@@ -75,7 +85,7 @@ export function healthChecks(
     return {
       livez: [ping, { name: 'etcd', check: readLocally }],
       healthz: [ping, canServe, started],
-      readyz: [ping, canServe, { name: 'etcd-readiness', check: checkMember }, ...lifecycleChecks],
+      readyz: [ping, canServe, { name: 'etcd-readiness', check: checkMember }, ...serverChecks],
     };
   }
   const readKey = () => withTimeout(store.range({ key }), etcd.healthTimeoutMs, clock);
@@ -88,7 +98,7 @@ export function healthChecks(
       ping,
       { name: 'etcd', check: readKey },
       { name: 'etcd-readiness', check: () => withTimeout(catchUp(), etcd.readyTimeoutMs, clock) },
-      ...lifecycleChecks,
+      ...serverChecks,
     ],
   };
 }

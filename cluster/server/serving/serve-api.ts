@@ -75,7 +75,7 @@ function hostForJoiners({ advertiseAddress, bindAddress, store }: Config): strin
 
 export async function serveApi(
   config: Config,
-  context: ServerContext & Pick<HandlerDeps, 'aggregator'>,
+  context: ServerContext & Pick<HandlerDeps, 'aggregator' | 'keyAgreement'>,
   deps: ApiDeps,
   access: AccessControl,
   pki: Pki,

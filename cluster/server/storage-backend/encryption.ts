@@ -4,9 +4,10 @@ import type { KeySummary } from '../../../apiserver/encryption/key-summary.js';
 import type { Config } from '../../flags/config.js';
 import type { Clock } from '../../../runtime/time/clock.js';
 import type { KeyValueStore } from '../../../store/index.js';
-import { watchFiles } from '../file-watcher.js';
+import { RetryableReloadError, watchFiles } from '../file-watcher.js';
 import type { Log } from '../logger.js';
 import { readFlagFileText, flagFileError } from '../flag-files.js';
+import type { KeyAgreement } from './key-agreement.js';
 
 /** Wraps a store so that values are encrypted on write and decrypted on read. */
 type EncryptionWrapper = (
@@ -24,6 +25,8 @@ export interface Encryption {
   readonly summarize: () => KeySummary;
   /** Returns the configuration in use, with its secrets. */
   readonly readText: () => string;
+  /** From now on, `agreement` learns of reloaded keys before they are used, and can refuse writes. */
+  readonly guardWith: (agreement: KeyAgreement) => void;
   /** Switches to another EncryptionConfiguration, as a reload of the file does. */
   readonly reconfigure: (text: string) => Promise<void>;
 }
@@ -60,16 +63,33 @@ export async function openEncryption(
     current = reloaded;
     for (const listener of listeners) listener();
   };
+  let guard: KeyAgreement | undefined;
+  const reload = async (files: readonly string[]): Promise<typeof current> => {
+    const reloaded = await read(files);
+    await guard
+      ?.changeKeys(summarizeEncryptionConfig(reloaded.contents))
+      .catch((cause: unknown) => {
+        throw new RetryableReloadError("the other servers' keys cannot be read", { cause });
+      });
+    return reloaded;
+  };
   if (automaticReload)
-    void watchFiles({ paths: [path], flag, clock, signal, log, read, onChange }, [text]);
+    void watchFiles({ paths: [path], flag, clock, signal, log, read: reload, onChange }, [text]);
   const wrap: EncryptionWrapper = (store, resourceOf, onKeysReloaded) => {
     if (onKeysReloaded) listeners.push(onKeysReloaded);
-    return new EncryptingStore(store, { keys: () => current.keys, resourceOf });
+    return new EncryptingStore(store, {
+      keys: () => current.keys,
+      resourceOf,
+      checkWrite: (resource) => guard?.checkWrite(resource),
+    });
   };
   return {
     wrap,
     summarize: () => summarizeEncryptionConfig(current.contents),
     readText: () => current.contents,
+    guardWith: (agreement) => {
+      guard = agreement;
+    },
     reconfigure: async (contents) => {
       onChange({ ...current, keys: await readEncryptionConfig(contents) });
     },

@@ -1,19 +1,13 @@
 // The settings that a member publishes to its peers, and their comparison. flags/flag-classes.ts
 // says which flags must agree and which should.
 import { compareKeys, type KeySummary } from '../../../apiserver/encryption/key-summary.js';
-import { detectRoot, hasRoot } from '../../../apiserver/storage/detect-layout.js';
-import {
-  BootstrapError,
-  type PublishedSettings,
-  type SettingDifference,
-  type SharedSettings,
-} from '../../../store/index.js';
+import type { PublishedSettings, SettingDifference, SharedSettings } from '../../../store/index.js';
 import type { Config } from '../../flags/config.js';
 import { flagClasses } from '../../flags/flag-classes.js';
 import type { Encryption } from './encryption.js';
-import type { OpenStore } from './types.js';
 
 const encryptionFlag = 'encryption-provider-config';
+const keyRecordSetting = 'stores-key-record';
 const mustAgree: readonly string[] = flagClasses.mustAgree;
 
 export class MemberSharedSettings implements SharedSettings {
@@ -34,6 +28,7 @@ export class MemberSharedSettings implements SharedSettings {
       'etcd-prefix': this.#config.keyRoot,
       ...(this.#layout && { 'storage-layout': this.#layout }),
       [encryptionFlag]: JSON.stringify(this.#encryption?.summarize() ?? []),
+      [keyRecordSetting]: 'true',
     };
   }
 
@@ -49,23 +44,21 @@ export class MemberSharedSettings implements SharedSettings {
     });
   }
 
-  /**
-   * Records the layout that the store has, before the server writes to it.
-   * @throws BootstrapError if the cluster's objects are under another prefix. The server would
-   * otherwise create a second set of objects, and serve only those.
-   */
-  async adoptStore({ store, isShared }: OpenStore, layout: Config['storageLayout']): Promise<void> {
+  /** Records the layout that the store has, before the server writes to it. */
+  adoptLayout(layout: Config['storageLayout']): void {
     this.#layout = layout;
-    const { keyRoot } = this.#config;
-    if ((await isShared?.()) !== true || (await hasRoot(store, keyRoot))) return;
-    const root = await detectRoot(store);
-    // Another member of a new cluster may have created the first objects meanwhile.
-    if (root === keyRoot || !(await hasRoot(store, root))) return;
-    throw new BootstrapError(
-      `this cluster's objects are under ${root}, not under ${keyRoot}. Start this member with --etcd-prefix=${root}`,
-    );
   }
 }
+
+export function keysOfPeer(settings: PublishedSettings): KeySummary | undefined {
+  const text = settings[encryptionFlag];
+  // Safe because `read` has written it.
+  return text === undefined ? undefined : (JSON.parse(text) as KeySummary);
+}
+
+/** Returns true if the member takes part in key-agreement.ts. */
+export const storesKeyRecord = (settings: PublishedSettings): boolean =>
+  keyRecordSetting in settings;
 
 function compareEncryption(
   ownName: string,

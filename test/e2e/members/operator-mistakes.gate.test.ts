@@ -25,6 +25,8 @@ const refusals = {
   own: 'a cluster of its own, but --join names another server',
   call: 'expects a member of its cluster at this peer URL',
   root: 'Start this member with --etcd-prefix=/registry',
+  flag: 'Start this server with the --encryption-provider-config that has their key',
+  keys: 'has other encryption keys: this server cannot read the secrets that it writes',
   set: 'cannot join: member a has different settings',
   dir: 'cannot join: the data of member c is in ',
   bad: 'the server does not accept it',
@@ -33,7 +35,7 @@ const refusals = {
 };
 
 /** These need a running store, whose log then has an election and the member's name. */
-const laterRefusals = ['call', 'root'];
+const laterRefusals = ['call', 'root', 'flag', 'keys'];
 
 // A cell is a key of `refusals`, or `serves`. With `apart`, neither a flag nor the address relates
 // the server to the cluster, so it is a server of its own. `empty` is a wrong directory beside c's
@@ -49,7 +51,8 @@ const table = [
   ['a new name and address', ['--name=d', 'ADDRESS'], 'copy serves copy own own'],
   ['the same, and no --join', ['--name=d', 'ADDRESS', '-join'], 'copy apart copy apart apart'],
   ['another --etcd-prefix', ['--etcd-prefix=/other'], 'root set copy own own'],
-  ['no encryption', ['-encryption-provider-config'], 'serves set copy own own'],
+  ['no encryption', ['-encryption-provider-config'], 'flag set copy own own'],
+  ['an outdated key file', ['OLD-KEYS'], 'keys set copy own own'],
   ['a token', ['TOKEN'], '- serves - own own dir'],
   ['an altered token', ['ALTERED'], '- bad'],
   ['an expired token', ['EXPIRED'], 'serves old'],
@@ -83,6 +86,7 @@ beforeAll(async () => {
   const address = `127.0.0.1:${a.apiPort}`;
   placeholders = {
     ADDRESS: newAddress,
+    'OLD-KEYS': cluster.encryptionFlag('w'),
     TOKEN: `--join=${token}`,
     ALTERED: `--join=${token.replace(/[^.]+$/, 'a'.repeat(43))}`,
     EXPIRED: `--join=${createJoinToken({ certificate, key }, address, systemTimeMs() - dayMs)}`,

@@ -31,11 +31,11 @@ describe('the comparison of flags', () => {
     expect(settingsOf().compare({ ...theirs, 'future-flag': 'on' })).toEqual([]);
   });
 
-  it("lets a joining member take the store's layout, unless it asks for another", async () => {
+  it("lets a joining member take the store's layout, unless it asks for another", () => {
     const running = settingsOf();
-    await running.adoptStore({}, 'kubernetes');
+    running.adoptLayout('kubernetes');
     expect(settingsOf().compare(running.read())).toEqual([]);
-    await running.adoptStore({}, 'frontdesk');
+    running.adoptLayout('frontdesk');
     const joining = settingsOf('--storage-layout=kubernetes');
     expect(joining.compare(running.read())).toMatchObject([{ mustAgree: true }]);
   });

@@ -1,0 +1,49 @@
+// The checks of a server's encryption configuration at its start, before it writes any object.
+import { hostname } from 'node:os';
+import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import type { Config } from '../../flags/config.js';
+import type { ServerContext } from '../server-context.js';
+import type { StoredCluster } from '../stored-settings.js';
+import { writeAtStart } from './defer-while-alarmed.js';
+import { markEncryption, refuseEncryptedData } from './encrypted-data.js';
+import { KeyAgreement } from './key-agreement.js';
+import { retryUntilStoreAvailable } from './read-retry-store.js';
+
+/**
+ * Resolves when this server can read what the others write, and they can read what it writes. The
+ * result is undefined if it can have no others.
+ * @throws BootstrapError if the server lacks the configuration, or has keys that conflict.
+ */
+export async function checkEncryption(
+  config: Config,
+  context: ServerContext,
+  deps: ApiDeps,
+  { isNew }: StoredCluster,
+): Promise<KeyAgreement | undefined> {
+  const { encryption, sharedSettings, isExternal, clock, starting } = context;
+  if (!encryption && !isNew)
+    await retryUntilStoreAvailable(() => refuseEncryptedData(deps), clock, starting);
+  const canHaveOthers = sharedSettings !== undefined || isExternal;
+  const agreement = canHaveOthers ? await agreeOnKeys(config, context) : undefined;
+  if (encryption || !isNew)
+    await writeAtStart(context, 'record the use of encryption', () =>
+      markEncryption(deps, encryption !== undefined),
+    );
+  return agreement;
+}
+
+async function agreeOnKeys(
+  { keyRoot, store: member, bindAddress, port }: Config,
+  { store, node, encryption, clock, log, lifetime, starting }: ServerContext,
+): Promise<KeyAgreement> {
+  const name = node ? member.name : `the server at ${bindAddress}:${port} on ${hostname()}`;
+  const agreement = new KeyAgreement(
+    { store, node, keyRoot, name, clock, log },
+    encryption?.summarize() ?? [],
+  );
+  encryption?.guardWith(agreement);
+  lifetime.defer(() => agreement.withdraw());
+  await retryUntilStoreAvailable(() => agreement.join(starting), clock, starting);
+  void agreement.run(lifetime.signal);
+  return agreement;
+}
