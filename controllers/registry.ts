@@ -69,6 +69,7 @@ const controllers: readonly Controller[] = [
     name: 'authentication-info',
     start: startClusterAuthenticationTrust,
     isCore: true,
+    startsInBackground: true,
     seeds: ({ rootCa }) =>
       rootCa === undefined ? [] : [buildAuthenticationConfigMap(rootCa.authenticationInfo)],
   },

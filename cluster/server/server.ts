@@ -172,7 +172,7 @@ async function serve(
     aggregatedApis: aggregator,
     garbageCollector: collectsGarbage ? new CollectorHandle() : undefined,
   };
-  await startControllers(options, coreControllers);
+  await startCoreControllers(options);
   await serveEtcdClients(config, context, pki, caBundle);
   warnOfUnservedVersions(config, deps.resources, context.log);
   void warnAboutUnboundUsers(config, context, access.rbac);
@@ -265,6 +265,14 @@ async function prepareCluster(
   await writeAtStart(context, 'create the default objects', createDefaults);
   await withRetry(() => serveCrds(deps, lifetime.signal));
   return caBundle;
+}
+
+/** Resolves when the controllers that readiness depends on have started. */
+async function startCoreControllers(options: ControllersOptions): Promise<void> {
+  const background = coreControllers.filter(({ startsInBackground }) => startsInBackground);
+  const awaited = coreControllers.filter((controller) => !background.includes(controller));
+  await startControllers(options, awaited);
+  void startControllers(options, background);
 }
 
 async function openAggregation(

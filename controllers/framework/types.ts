@@ -15,9 +15,11 @@ export interface Controller {
   readonly name: string;
   /**
    * True for a controller that is part of the API server. It cannot be disabled, and the server is
-   * not ready until it has started.
+   * not ready until it has started, unless `startsInBackground` is set.
    */
   readonly isCore?: boolean;
+  /** True for a core controller that watches a kind which can take long to load. */
+  readonly startsInBackground?: boolean;
   /** Starts the controller. Resolves once its informers have synced. */
   readonly start: (context: ControllerContext) => Promise<void> | void;
   /**
