@@ -14,7 +14,8 @@ const probeTimeoutMs = 3000;
 
 const tasks: Readonly<Record<StorageAction, StorageTask>> = {
   space: { type: 'measure' },
-  'limit-space': { type: 'measure' },
+  // An alarm from an earlier limit can outlast `heal` by a moment, and would then stay.
+  'limit-space': { type: 'disarm-alarm' },
   defrag: { type: 'defragment' },
   disarm: { type: 'disarm-alarm' },
   'start-encryption': { type: 'encryption', config: formatEncryptionConfig({ encrypts: true }) },

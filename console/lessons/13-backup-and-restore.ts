@@ -67,6 +67,6 @@ export const backupAndRestore: Lesson = {
   ],
   recap:
     'A restore returns the whole store to the time of the snapshot. Take snapshots regularly, and test that you can restore them.',
-  realCluster: `You save a snapshot with \`etcdctl snapshot save\`. To [restore it](${links.recovery}), you stop the API servers and etcd, run \`etcdutl snapshot restore\` for each member, and start them again. The revision jumps ahead only if you pass \`--bump-revision\` and \`--mark-compacted\`. With frontdesk, you run \`frontdesk recover --data-dir=DIR --from=backup.db\` on one stopped member, and the others join it.`,
+  realCluster: `You save a snapshot with \`etcdctl snapshot save\`. To [restore it](${links.recovery}), you stop the API servers and etcd, run \`etcdutl snapshot restore\` for each member, and start them again. The revision jumps ahead only if you pass \`--bump-revision\` and \`--mark-compacted\`. With frontdesk, you run \`frontdesk recover --data-dir=DIR --from=backup.db --recovery-key=FILE\` on one stopped member, and the others join it.`,
   cleanup: 'kubectl delete configmap treasure --ignore-not-found; rm -f backup.db',
 };

@@ -3,13 +3,8 @@
 import type { Time } from '../events.js';
 import type { ClusterState } from './cluster-state.js';
 import { hasFaults } from './conditions.js';
-import {
-  listSetUpCommands,
-  type Lesson,
-  type LessonEvent,
-  type LessonStep,
-  type ShellCommand,
-} from './lesson.js';
+import type { Lesson, LessonEvent, LessonStep } from './lesson.js';
+import { listSetUpCommands, type ShellCommand } from './set-up.js';
 
 /** The serializable state of a lesson in progress. */
 export interface LessonPosition {

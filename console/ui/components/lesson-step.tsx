@@ -1,12 +1,8 @@
 // Renders a lesson step: its explanation, its command, and an optional button with the same effect.
-import {
-  joinCommands,
-  secondTerminalHint,
-  type LessonStep,
-  type Prediction,
-} from '../../lessons/lesson.js';
+import { secondTerminalHint, type LessonStep, type Prediction } from '../../lessons/lesson.js';
 import type { LessonProgress } from '../../lessons/progress.js';
 import { isTyped } from '../../lessons/results.js';
+import { joinCommands } from '../../lessons/set-up.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { embedder } from '../state/embedder.js';
@@ -33,22 +29,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
   const showsCommand = canKill || !command.startsWith('frontdesk learn');
-  const differences = lessons.differences.value;
-  if (differences !== '')
-    return (
-      <section aria-live="polite">
-        <p>{markdown(step.instruction)}</p>
-        <p class="error">This step cannot work as described. {withInlineCode(differences)}</p>
-        <p class="step-actions">
-          <button type="button" class="start" onClick={lessons.setUp}>
-            Set this step up
-          </button>
-          <button type="button" onClick={lessons.skip}>
-            Skip
-          </button>
-        </p>
-      </section>
-    );
+  if (lessons.differences.value !== '') return <BlockedStep lessons={lessons} step={step} />;
   return (
     <section aria-live="polite">
       <p>{markdown(step.instruction)}</p>
@@ -84,21 +65,45 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
             I have typed it
           </button>
         )}
-        <button type="button" title={setUpTitle} onClick={lessons.setUp}>
-          Set this step up
-        </button>
-        {lessons.current.value?.step !== 0 && (
-          <button type="button" onClick={lessons.restart}>
-            Start again
-          </button>
-        )}
-        <button type="button" onClick={lessons.skip}>
-          Skip
-        </button>
+        <StepButtons lessons={lessons} />
       </p>
     </section>
   );
 }
+
+const StepButtons = ({ lessons }: Pick<CurrentStepProps, 'lessons'>) => (
+  <>
+    <button type="button" title={setUpTitle} onClick={lessons.setUp}>
+      Set this step up
+    </button>
+    {lessons.current.value?.step !== 0 && (
+      <button type="button" onClick={lessons.restart}>
+        Start again
+      </button>
+    )}
+    <button type="button" onClick={lessons.skip}>
+      Skip
+    </button>
+  </>
+);
+
+/** Stands in for a step whose precondition does not hold. */
+const BlockedStep = ({ lessons, step }: Omit<CurrentStepProps, 'app'>) => (
+  <section aria-live="polite">
+    <p>{markdown(step.instruction)}</p>
+    <p class="error">
+      This step cannot work as described. {withInlineCode(lessons.differences.value)}
+    </p>
+    <p class="step-actions">
+      <button type="button" class="start" onClick={lessons.setUp}>
+        Set this step up
+      </button>
+      <button type="button" onClick={lessons.skip}>
+        Skip
+      </button>
+    </p>
+  </section>
+);
 
 interface SetUpProps extends Omit<CurrentStepProps, 'step'> {
   readonly progress: LessonProgress;

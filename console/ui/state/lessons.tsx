@@ -3,12 +3,13 @@
 import { signal } from '@preact/signals';
 import type { Challenge } from '../../lessons/challenges/challenge.js';
 import { challenges } from '../../lessons/challenges/challenges.js';
-import { fillVariables, startUpSeconds, type LessonEvent } from '../../lessons/lesson.js';
+import { fillVariables, type LessonEvent } from '../../lessons/lesson.js';
 import { lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
 import { ClusterState } from '../../lessons/cluster-state.js';
 import { isSameCommand } from '../../lessons/results.js';
+import { startUpSeconds } from '../../lessons/set-up.js';
 import type { ConsoleEvent, Time } from '../../events.js';
 import type { Hello, ListedKey } from '../../api-types.js';
 import { embedder, type EndedCommand } from './embedder.js';
@@ -40,7 +41,8 @@ const drawerWidth = 380;
 /** The minimum page width next to the drawer. In a narrower window, the drawer covers the page. */
 const minPageWidth = 760;
 
-const delay = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+const delay = (ms: number): Promise<void> =>
+  new Promise((resolve) => window.setTimeout(resolve, ms));
 
 export class LessonsState {
   readonly isOpen = signal(false);

@@ -82,7 +82,7 @@ export const claims: Readonly<Record<number, readonly Claim[]>> = {
     holds('configmaps/price', '"apple":"2"'),
     all(/Conflict/, holds('configmaps/price', '"apple":"2"')),
     all(/replaced/, holds('configmaps/price', '"apple":"3"')),
-    all(({ version }) => version('configmaps/price') === 3, /^(?!.*compacted)/s),
+    all(({ version }) => version('configmaps/price') === 3, /kubectl-create/),
     /REV +TIME +MANAGER.*kubectl-create +name: price/s,
     /shows revision \d+ \(read-only\)/,
     all(

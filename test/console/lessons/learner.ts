@@ -1,15 +1,10 @@
 // A learner in the simulated playground. The page's part follows console/ui/state/lessons.tsx.
 import { ClusterState } from '../../../console/lessons/cluster-state.js';
-import {
-  fillVariables,
-  startUpSeconds,
-  type Lesson,
-  type LessonEvent,
-  type ShellCommand,
-} from '../../../console/lessons/lesson.js';
+import { fillVariables, type Lesson, type LessonEvent } from '../../../console/lessons/lesson.js';
 import { numberOf } from '../../../console/lessons/lessons.js';
 import { LessonProgress } from '../../../console/lessons/progress.js';
 import { isSameCommand } from '../../../console/lessons/results.js';
+import { startUpSeconds, type ShellCommand } from '../../../console/lessons/set-up.js';
 import type { Session } from '../../../playground/shell/types.js';
 import { claims, readWorld } from './claims.js';
 import { SimulatedPlayground } from './simulated-playground.js';

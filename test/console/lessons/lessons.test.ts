@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { findLinkedLesson, lessonFragment, lessons } from '../../../console/lessons/lessons.js';
+import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.js';
 
 it('a link has the number in the course, and opens its lesson', () => {
   expect(lessonFragment(lessons[8])).toBe('#lesson=9-raft-replication-and-quorum');
@@ -26,4 +27,10 @@ it('at most a quarter of the steps have a list, a pipe or a command substitution
   const steps = lessons.flatMap((lesson) => lesson.steps);
   const compound = steps.filter(({ command }) => /&&|[;|]|\$\(/.test(command));
   expect(compound.length).toBeLessThanOrEqual(steps.length / 4);
+});
+
+it('the pasted set-up deletes nothing unless the terminal reaches the cluster for learning', () => {
+  expect(joinCommands(listSetUpCommands(lessons[0], 1))).toBe(
+    'eval "$(frontdesk at now)"; frontdesk learn heal && { kubectl delete configmap notes --ignore-not-found; kubectl get namespaces; }',
+  );
 });

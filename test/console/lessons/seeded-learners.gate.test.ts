@@ -61,6 +61,15 @@ it.each([
     differences: [],
   },
   {
+    title: 'an alarm does not outlast a new limit',
+    number: 15,
+    commands: [1, 2, 3, 4, 'frontdesk learn heal; frontdesk learn limit-space'],
+    explained: [1, 2, 3, 4],
+    differences: [
+      'The cluster has a lowered quota, but this step needs a lowered quota and a space alarm.',
+    ],
+  },
+  {
     title: 'a restore with etcdutl counts',
     number: 13,
     commands: [1, 2, 3, 'etcdutl snapshot restore backup.db --data-dir restored'],

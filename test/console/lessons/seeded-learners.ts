@@ -1,6 +1,7 @@
 // Learners who skip, repeat, reorder and abbreviate the commands of a lesson, as a seed decides.
-import type { Lesson, ShellCommand } from '../../../console/lessons/lesson.js';
+import type { Lesson } from '../../../console/lessons/lesson.js';
 import { numberOf } from '../../../console/lessons/lessons.js';
+import type { ShellCommand } from '../../../console/lessons/set-up.js';
 import { Random } from '../../store-simulation/random.js';
 import type { Learner } from './learner.js';
 

@@ -59,7 +59,7 @@ function replace(target: object, properties: object): () => void {
 }
 
 export class SimulatedPlayground {
-  readonly clock = new SkippingClock(Date.now());
+  readonly clock = new SkippingClock(systemClock.now());
   readonly supervisor: Supervisor;
   readonly shell: Shell;
   readonly #restores: (() => void)[];

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { joinCommands, listSetUpCommands } from '../../../console/lessons/lesson.js';
+import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.js';
 import { lessons, numberOf } from '../../../console/lessons/lessons.js';
 import { isTyped } from '../../../console/lessons/results.js';
 import { until } from '../../support/until.js';
