@@ -222,7 +222,8 @@ are hidden.`,
   snapshot: {
     details:
       "`snapshot key` prints a recovery key once. Later snapshots carry the server's keys, sealed to it.\n" +
-      '`snapshot restore` writes only the store, as etcdutl does. To bring back a server, use `frontdesk recover`.',
+      '`snapshot restore` writes only the store, as etcdutl does. To bring back a server, use\n' +
+      '`frontdesk recover`.',
     examples: [
       ['Create the recovery key.', 'frontdesk snapshot key >> recovery.key'],
       ['Save a snapshot.', 'frontdesk snapshot save backup.db'],

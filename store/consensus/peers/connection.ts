@@ -186,8 +186,6 @@ const otherCaCodes = /SELF_SIGNED|^UNABLE_TO_|^CERT_SIGNATURE_FAILURE$/;
 
 /** OpenSSL's messages span lines and name its source files, so only their reason is kept. */
 function describeSocketError(error: NodeJS.ErrnoException, tls: PeerTls | undefined): string {
-  if (tls?.otherCaAdvice !== undefined && error.code === 'DEPTH_ZERO_SELF_SIGNED_CERT')
-    return 'its certificate is self-signed. If it runs an older release with --peer-auto-tls, upgrade it too';
   if (tls?.otherCaAdvice !== undefined && otherCaCodes.test(error.code ?? ''))
     return `its certificate is from another CA. ${tls.otherCaAdvice}`;
   if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER')

@@ -106,6 +106,9 @@ beforeAll(async () => {
   await c.stop('SIGTERM');
   await c.start(`--data-dir=${pathOf("a single server's")}`, newAddress, '-join');
   await c.stop('SIGTERM');
+  // The first start after a restore finishes its compaction, which changes the file's bytes.
+  c.launch(`--data-dir=${pathOf('restored')}`);
+  await c.exits();
 }, 120_000);
 afterAll(() => cluster.close());
 
@@ -199,6 +202,7 @@ describe('the advice of a refusal', () => {
     'moves the directory "%s" aside, and the server joins',
     async (kind, wrongFlags, rightFlags) => {
       const members = await listMembers();
+      prepare('lost');
       const dataDir = prepare(kind);
       await expect(c.start(`--data-dir=${dataDir}`, ...resolve(wrongFlags))).rejects.toThrow('mv ');
       const [, command] = /run \\?"(.*?)\\?" and start/.exec(c.output);
