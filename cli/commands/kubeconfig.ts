@@ -6,7 +6,6 @@ import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js'
 import { caCommonName } from '../../apiserver/pki/pki.js';
 import { UsageError } from '../../cluster/flags/config.js';
 import { parseArguments, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
 import {
   checkLocalKubeconfig,
   localKubeconfig,

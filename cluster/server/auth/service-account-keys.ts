@@ -16,12 +16,16 @@ import { checkPrivateKey, readFileIfExists, writePrivate } from '../../../apiser
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import { ensureDirectory } from '../../../store/index.js';
-import { loadAndWatch, watchFiles, RetryableReloadError } from '../file-watcher.js';
+import {
+  loadAndWatch,
+  watchFiles,
+  RetryableReloadError,
+  type ReloadDeps,
+} from '../file-watcher.js';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
 import { readFlagFile } from '../flag-files.js';
 import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.js';
 import type { CaBundleDeps } from '../certs/ca-bundle.js';
-
-const keyFileFlag = 'service-account-key-file';
 
 const publicKeys: SharedPemType = {
   keyPrefix: '.service-account-keys',
@@ -73,19 +77,9 @@ async function openKeys(
   const initialKey = await openSigningKey(config);
   let { signing } = initialKey;
   const { signal } = lifetime;
-  const keysFromFlags = await loadAndWatch(
-    {
-      flag: keyFileFlag,
-      load: (read) =>
-        Promise.all(
-          keyFiles.map((path) => readFlagFile(keyFileFlag, path, parseServiceAccountKeys, read)),
-        ),
-      onChange: () => {
-        rebuildKeys();
-      },
-    },
-    { clock, log, signal },
-  );
+  const keysFromFlags = await watchKeyFiles(keyFiles, { clock, log, signal }, () => {
+    rebuildKeys();
+  });
   /** Previous signing keys, so that tokens issued before a rotation stay valid. */
   const previousKeys: SigningKey[] = [];
   let peerKeys: readonly ServiceAccountKey[] = [];
@@ -187,4 +181,15 @@ function parseStoredKey(path: string, pem: string): SigningKey {
       { cause },
     );
   }
+}
+
+function watchKeyFiles(
+  paths: readonly string[],
+  deps: ReloadDeps,
+  onChange: () => void,
+): Promise<() => ReturnType<typeof parseServiceAccountKeys>[]> {
+  const flag = 'service-account-key-file';
+  const load = (read: ReadText) =>
+    Promise.all(paths.map((path) => readFlagFile(flag, path, parseServiceAccountKeys, read)));
+  return loadAndWatch({ flag, load, onChange }, deps);
 }

@@ -101,16 +101,13 @@ export async function openCaBundle(
     },
     onChange: createSubscribe(listeners),
     renewed: notify,
-    serve: ({ listener, authenticator }, onChange) => {
+    serve: (consumers, onChange) => {
       let pending = Promise.resolve();
       // The caller may delete the kubeconfig's directory as soon as the server has stopped.
       lifetime.defer(() => pending.catch(() => undefined));
       updateConsumers = () => {
         if (lifetime.signal.aborted) return Promise.resolve();
-        const { clientAuthorities, proxyAuthorities } = credentials;
-        const userCas = [...caCertificates, ...clientAuthorities];
-        listener.reloadTls(credentials.serving ?? pki.serving, [...userCas, ...proxyAuthorities]);
-        authenticator.trust(userCas, proxyAuthorities);
+        applyTrust(consumers, caCertificates, credentials, pki);
         // Serialize the calls, so that the latest state is written last.
         pending = pending.then(onChange, onChange);
         return pending;
@@ -118,4 +115,15 @@ export async function openCaBundle(
       return updateConsumers();
     },
   };
+}
+
+function applyTrust(
+  { listener, authenticator }: CaConsumers,
+  serverCas: readonly string[],
+  { clientAuthorities, proxyAuthorities, serving }: Credentials,
+  pki: Pki,
+): void {
+  const userCas = [...serverCas, ...clientAuthorities];
+  listener.reloadTls(serving ?? pki.serving, [...userCas, ...proxyAuthorities]);
+  authenticator.trust(userCas, proxyAuthorities);
 }

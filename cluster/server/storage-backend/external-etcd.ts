@@ -25,21 +25,10 @@ const resignTimeoutMs = 500;
 export async function openEtcdStore(
   { keyRoot }: Config,
   etcd: EtcdConfig,
-  deps: Pick<OpenStoreDeps, 'clock' | 'signal' | 'log' | 'lifetime' | 'certificateSources'>,
+  deps: OpenStoreDeps,
 ): Promise<OpenStore> {
-  const { clock, signal, log, lifetime } = deps;
-  const tls = await watchEtcdClientTls(etcd, { ...deps, signal: lifetime.signal });
-  const options = {
-    endpoints: etcd.endpoints,
-    ...(tls && { tls }),
-    prefix: `${keyRoot}/`,
-    clock,
-    ...(signal && { signal }),
-    onEndpointChange: (from: string, to: string) => {
-      log('etcd endpoint changed', { from, to });
-    },
-  };
-  const store = await connectWithRetry(options, log);
+  const { clock, log } = deps;
+  const store = await connectWithRetry(await clientOptions(etcd, keyRoot, deps), log);
   const campaigning = new AbortController();
   const identity = `${hostname()}_${randomUUID()}`;
   const leadership = startLeaseElection({
@@ -84,6 +73,25 @@ export async function openEtcdStore(
     // An etcd outage is not fatal. The server waits for it to recover.
     failed: new Promise<never>(() => undefined),
     removed: new Promise<void>(() => undefined),
+  };
+}
+
+async function clientOptions(
+  etcd: EtcdConfig,
+  keyRoot: string,
+  deps: OpenStoreDeps,
+): Promise<EtcdClientOptions> {
+  const { clock, signal, log, lifetime } = deps;
+  const tls = await watchEtcdClientTls(etcd, { ...deps, signal: lifetime.signal });
+  return {
+    endpoints: etcd.endpoints,
+    ...(tls && { tls }),
+    prefix: `${keyRoot}/`,
+    clock,
+    ...(signal && { signal }),
+    onEndpointChange: (from, to) => {
+      log('etcd endpoint changed', { from, to });
+    },
   };
 }
 

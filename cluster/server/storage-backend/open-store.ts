@@ -23,14 +23,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   failed.catch(() => undefined);
   const { storage } = host;
   const dataDir = config.inMemory || storage ? undefined : config.dataDir;
-  const transport = await host.openTransport(config.store, dataDir, {
-    clock,
-    log,
-    signal: deps.lifetime.signal,
-    certificateSources: deps.certificateSources,
-    ...(dataDir !== undefined &&
-      peersUseClusterCa(config) && { loadTls: () => loadMemberTls(dataDir, deps.join?.heldCa()) }),
-  });
+  const transport = await openPeerTransport(config, dataDir, deps);
   const opening = openMember({
     ...memberOptions(config.store, dataDir),
     clock,
@@ -77,4 +70,19 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     failed,
     removed: member.removed,
   };
+}
+
+function openPeerTransport(
+  config: Config,
+  dataDir: string | undefined,
+  { host, clock, log, lifetime, certificateSources, join }: OpenStoreDeps,
+): ReturnType<OpenStoreDeps['host']['openTransport']> {
+  return host.openTransport(config.store, dataDir, {
+    clock,
+    log,
+    signal: lifetime.signal,
+    certificateSources,
+    ...(dataDir !== undefined &&
+      peersUseClusterCa(config) && { loadTls: () => loadMemberTls(dataDir, join?.heldCa()) }),
+  });
 }

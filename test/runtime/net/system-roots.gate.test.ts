@@ -54,7 +54,8 @@ function setEnvironment(variables) {
   const cleared = { NO_PROXY: '', no_proxy: '', HTTPS_PROXY: '', https_proxy: '' };
   Object.assign(process.env, cleared, { SSL_CERT_FILE: 'none', SSL_CERT_DIR: 'none' }, variables);
   onTestFinished(() => {
-    for (const name of Object.keys(process.env)) if (!(name in before)) delete process.env[name];
+    for (const name of Object.keys(process.env))
+      if (!(name in before)) Reflect.deleteProperty(process.env, name);
     Object.assign(process.env, before);
   });
 }
