@@ -105,5 +105,5 @@ function* describeResult(
     yield `Start the server on ${dataDir} with its usual flags and --encryption-provider-config=${encryptionConfigPath}`;
   }
   // A repeated recovery no longer knows the former members.
-  yield "It is now the only member. If there were others, move member/ out of each one's data directory, and start it with --join and this server's kubeconfig.";
+  yield "It is now the only member. If there were others, move member/ out of each one's data directory, and start it with --join and a token from frontdesk member token.";
 }
