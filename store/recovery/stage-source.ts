@@ -10,7 +10,7 @@ import { readMemberEntry } from '../backup/buckets.js';
 import { openFile, withProgress, type ByteSource } from '../backup/byte-source.js';
 import { requireStopped } from '../backup/copy-own-backend.js';
 import { checkDigest, hasDigest, withoutDigest } from '../backup/digest.js';
-import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
+import { BackupDamagedError } from '../backup/errors.js';
 import { importBuckets } from '../backup/import-buckets.js';
 import { rejectOtherFormat } from '../backup/other-formats.js';
 import { isOwnDatabase } from '../backup/own-database.js';

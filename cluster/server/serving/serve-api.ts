@@ -73,6 +73,23 @@ function hostForJoiners({ advertiseAddress, bindAddress, store }: Config): strin
   return hosts.find((host) => !isUnspecified(host)) ?? '127.0.0.1';
 }
 
+function listenOptions(
+  config: Config,
+  context: ServerContext & Pick<HandlerDeps, 'aggregator'>,
+  pki: Pki,
+): Parameters<ServerContext['host']['listen']>[0] {
+  const { memory, credentials } = context;
+  return {
+    ...config,
+    memory,
+    connectionLimits: chooseConnectionLimits(config, context),
+    isAggregated: context.aggregator?.serves,
+    serving: credentials.serving ?? pki.serving,
+    loadNamedCertificate: () => loadMemberApiCertificate(config, pki),
+    clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
+  };
+}
+
 export async function serveApi(
   config: Config,
   context: ServerContext & Pick<HandlerDeps, 'aggregator' | 'keyAgreement'>,
@@ -80,7 +97,7 @@ export async function serveApi(
   access: AccessControl,
   pki: Pki,
 ): Promise<ServedApi> {
-  const { host, clock, memory, credentials, lifetime } = context;
+  const { host, clock, memory, lifetime } = context;
   const state = new ServerState();
   const metrics = new RequestMetrics(deps.resources);
   const localIp = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
@@ -114,17 +131,8 @@ export async function serveApi(
     testHooks: {},
   };
   const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
-  const listenOptions = {
-    ...config,
-    memory,
-    connectionLimits: chooseConnectionLimits(config, context),
-    isAggregated: context.aggregator?.serves,
-    serving: credentials.serving ?? pki.serving,
-    loadNamedCertificate: () => loadMemberApiCertificate(config, pki),
-    clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
-  };
   const listener = await host
-    .listen(listenOptions, handler, clock, handlerDeps.failures)
+    .listen(listenOptions(config, context, pki), handler, clock, handlerDeps.failures)
     .catch((error: unknown) => {
       throw withListenFlags(error, 'secure-port', 'bind-address');
     });
