@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { Agent, request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout } from 'node:timers/promises';
+import { sleep, systemClock } from '../../../runtime/time/clock.js';
 
 const [url, pki, password] = process.argv.slice(2);
 const [ca, cert, key] = ['ca.crt', 'admin.crt', 'admin.key'].map((name) =>
@@ -38,7 +38,7 @@ async function write() {
       (error) => failures.push(String(error)),
     );
     process.stdout.write('.');
-    await setTimeout(100);
+    await sleep(systemClock, 100);
   }
   agent.destroy();
 }
