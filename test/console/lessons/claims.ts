@@ -1,4 +1,4 @@
-// What each step's explanation and the answer to its prediction claim. The claims are compared with
+// The claims of each step's explanation and of its prediction's answer. They are compared with
 // the terminal and with the members' own data. They use neither the console's events nor the
 // lessons' conditions.
 import type { Members } from '../../../playground/cluster/members.js';

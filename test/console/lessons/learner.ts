@@ -15,7 +15,7 @@ const resultTimeoutMs = 15_000;
 const eventsDelayMs = 700;
 
 export class Learner {
-  /** What the learner has done and seen, for the report of a failure. */
+  /** The commands and their output, for the report of a failure. */
   transcript = '';
   /** The numbers of the steps whose explanation the page has shown. */
   explained: number[] = [];

@@ -1,4 +1,5 @@
 // Feeds a growing list of console events to a lesson's progress, as the UI does.
+import type { ListedKeys } from '../../../console/api-types.js';
 import type { ConsoleEvent } from '../../../console/events.js';
 import { ClusterState } from '../../../console/lessons/cluster-state.js';
 import type { Lesson } from '../../../console/lessons/lesson.js';
@@ -12,7 +13,7 @@ export class LessonFollower {
 
   /** The events that are already in the list precede the step with this index. */
   constructor(lesson: Lesson, events: readonly ConsoleEvent[], step = 0) {
-    for (const event of events) this.cluster.handleEvent(event);
+    for (const event of events) this.#updateCluster(event);
     this.#events = events;
     this.#handled = events.length;
     const since = events.reduce((latest, { at }) => Math.max(latest, at), 0);
@@ -23,14 +24,26 @@ export class LessonFollower {
   /** The progress after all events so far. */
   get progress(): LessonProgress {
     for (const event of this.#events.slice(this.#handled)) {
-      this.cluster.handleEvent(event);
+      this.#updateCluster(event);
       this.#progress.handleEvent(event, this.cluster);
     }
     this.#handled = this.#events.length;
     return this.#progress;
   }
 
+  /** The UI reads the keys again after a restore. */
+  addListedKeys({ keys }: ListedKeys): void {
+    const { progress } = this;
+    this.cluster.addListedKeys(keys.flat());
+    progress.handleEvent({ type: 'keys-listed' }, this.cluster);
+  }
+
   confirmTyped(): void {
     this.progress.handleEvent({ type: 'typed' }, this.cluster);
+  }
+
+  #updateCluster(event: ConsoleEvent): void {
+    if (event.type === 'restored') this.cluster.objects.clear();
+    this.cluster.handleEvent(event);
   }
 }

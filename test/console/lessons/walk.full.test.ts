@@ -56,6 +56,10 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
       const output = learn.run(command);
       if (!keepsRunning)
         expect(await output).toMatch(storageOutputs[`${numberOf(lesson)}.${n + 1}`] ?? '');
+      if (command.includes('restore')) {
+        await stream.event('restored');
+        follower.addListedKeys(await viewer.json('/keys'));
+      }
       if (isTyped(lesson.steps[n])) follower.confirmTyped();
       await stream.until(() => completedSteps() > n);
       if (etcdctl && hasEtcdctl)
@@ -79,6 +83,7 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
     }
     await sleep(1000);
     const follower = new LessonFollower(lesson, stream.events, index);
+    follower.addListedKeys(await viewer.json('/keys'));
     expect(follower.progress.differences).toEqual([]);
     await learn.run(step.command);
     if (isTyped(step)) follower.confirmTyped();
