@@ -61,6 +61,17 @@ export function canReadWrites(
 export const canReadAllWrites = (reader: KeySummary, writer: KeySummary): boolean =>
   namesIn(reader, writer).every((name) => canReadWrites(reader, writer, parsePattern(name)));
 
+/** Returns true if `previous` could decrypt a value that `current` cannot. */
+export const lacksKeyOf = (current: KeySummary, previous: KeySummary): boolean =>
+  namesIn(current, previous).some((name) => {
+    const resource = parsePattern(name);
+    const kept = [identityFingerprint, ...keysOf(current, resource)];
+    return keysOf(previous, resource).some((key) => !kept.includes(key));
+  });
+
+export const hasOnlyIdentity = (summary: KeySummary): boolean =>
+  summary.every(({ keys }) => keys.every((key) => key === identityFingerprint));
+
 /** Each resource is treated like the most specific of these names that matches it. */
 const namesIn = (ours: KeySummary, theirs: KeySummary): readonly string[] => [
   ...new Set([...ours, ...theirs].flatMap(({ resources }) => resources)),

@@ -25,6 +25,10 @@ describeWithEtcd('encryption at rest', () => {
     kubectl create namespace shop
     kubectl create secret generic lost -n shop
     stop_servers
+    echo "{ apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{
+      resources: [secrets], providers: [{ identity: {} }] }] }" > identity.yaml
+    start_server --encryption-provider-config=identity.yaml
+    stop_servers
     start_with_key key10
     fails_with 'unable to transform key' kubectl get secrets
     fails_with 'unable to transform key' kubectl delete secret key1

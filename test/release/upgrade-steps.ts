@@ -40,4 +40,14 @@ export const upgradeSteps: readonly UpgradeStep[] = [
     kubectl get namespace default
     fails_with 'unable to'`,
   },
+  {
+    entry: 'start once with `identity` alone',
+    file: 'test/docs/data-recovery.long.test.ts',
+    before: 'start_with_key key10',
+    after: `echo "{ apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{
+      resources: [secrets], providers: [{ identity: {} }] }] }" > identity.yaml
+    start_server --encryption-provider-config=identity.yaml
+    stop_servers
+    start_with_key key10`,
+  },
 ];

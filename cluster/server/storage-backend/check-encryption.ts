@@ -5,14 +5,14 @@ import type { Config } from '../../flags/config.js';
 import type { ServerContext } from '../server-context.js';
 import type { StoredCluster } from '../stored-settings.js';
 import { writeAtStart } from './defer-while-alarmed.js';
-import { markEncryption, refuseEncryptedData } from './encrypted-data.js';
+import { markEncryption, refuseEncryptedData, refuseRemovedKey } from './encrypted-data.js';
 import { KeyAgreement } from './key-agreement.js';
 import { retryUntilStoreAvailable } from './read-retry-store.js';
 
 /**
  * Resolves when this server can read what the others write, and they can read what it writes. The
  * result is undefined if it can have no others.
- * @throws BootstrapError if the server lacks the configuration, or has keys that conflict.
+ * @throws BootstrapError if the server lacks the keys of stored objects, or has keys that conflict.
  */
 export async function checkEncryption(
   config: Config,
@@ -20,15 +20,26 @@ export async function checkEncryption(
   deps: ApiDeps,
   { isNew }: StoredCluster,
 ): Promise<KeyAgreement | undefined> {
-  const { encryption, sharedSettings, isExternal, clock, starting } = context;
+  const { store, encryption, sharedSettings, isExternal, clock, starting, log } = context;
   if (!encryption && !isNew)
     await retryUntilStoreAvailable(() => refuseEncryptedData(deps), clock, starting);
   const canHaveOthers = sharedSettings !== undefined || isExternal;
   const agreement = canHaveOthers ? await agreeOnKeys(config, context) : undefined;
-  if (encryption || !isNew)
-    await writeAtStart(context, 'record the use of encryption', () =>
-      markEncryption(deps, encryption !== undefined),
+  if (encryption && !isNew)
+    await retryUntilStoreAvailable(
+      () => refuseRemovedKey(deps, store, encryption),
+      clock,
+      starting,
     );
+  const task = 'record the use of encryption';
+  const mark = () =>
+    writeAtStart(context, task, () => markEncryption(deps, encryption?.summarize()));
+  encryption?.onReload(() => {
+    mark().catch((error: unknown) => {
+      if (!starting.aborted) log('background task failed', { task }, error);
+    });
+  });
+  if (encryption || !isNew) await mark();
   return agreement;
 }
 

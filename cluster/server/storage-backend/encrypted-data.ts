@@ -1,38 +1,84 @@
-// Keeps a server without --encryption-provider-config from starting on encrypted data, where it would
-// fail every list of those objects and write new ones as plain text.
+// Keeps a server from starting without the keys of its encrypted data. It would fail every list of
+// those objects, and write new ones as plain text or with the wrong key. Its snapshots would also
+// displace the ones that carry the right key.
 //
 // A search of all values would double the reads of every start. So a server with the flag leaves a
-// marker, and only a marked store is searched in full. Data from kube-apiserver or from an earlier
-// release has no marker. There, all Secrets and the first object of each other resource are checked.
+// marker with its keys' fingerprints, and the store is searched in full only if one of them is gone.
+// Data from kube-apiserver or from an earlier release has no marker. There, a server without the flag
+// checks all Secrets and the first object of each other resource.
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import {
+  hasOnlyIdentity,
+  lacksKeyOf,
+  type KeySummary,
+} from '../../../apiserver/encryption/key-summary.js';
+import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.js';
 import { loadKind } from '../../../apiserver/storage/cache/initial-list.js';
-import { isEncrypted } from '../../../apiserver/storage/decryption-state.js';
+import { isEncrypted, isUndecryptable } from '../../../apiserver/storage/decryption-state.js';
 import { listKeySuffixes } from '../../../apiserver/storage/allocations.js';
 import { decodeKey, encodeKey } from '../../../apiserver/storage/keys.js';
-import { BootstrapError, prefixEnd, type KeyValue, type Op } from '../../../store/index.js';
+import {
+  BootstrapError,
+  prefixEnd,
+  type KeyValue,
+  type KeyValueStore,
+  type Op,
+} from '../../../store/index.js';
+import { createKeyToResource } from '../serving/key-to-resource.js';
+import type { Encryption } from './encryption.js';
 
 type StoreDeps = Pick<ApiDeps, 'store' | 'layout'>;
 
 const markerKey = ({ layout }: StoreDeps): Uint8Array =>
-  encodeKey(`${layout.root}/.encryption/configured`);
+  encodeKey(`${layout.root}/.encryption/keys`);
 
-const isMarked = async (deps: StoreDeps): Promise<boolean> =>
-  (await deps.store.range({ key: markerKey(deps), countOnly: true })).count > 0;
+async function readMarker(deps: StoreDeps): Promise<KeySummary | undefined> {
+  const [kv] = (await deps.store.range({ key: markerKey(deps) })).kvs;
+  // Safe because only `markEncryption` writes this key.
+  return kv && (JSON.parse(decodeKey(kv.value)) as KeySummary);
+}
 
-/** Pass false only after `refuseEncryptedData` has found nothing. */
-export async function markEncryption(deps: StoreDeps, isConfigured: boolean): Promise<void> {
-  if ((await isMarked(deps)) === isConfigured) return;
+/** Pass undefined only after `refuseEncryptedData` has found nothing. */
+export async function markEncryption(deps: StoreDeps, keys: KeySummary | undefined): Promise<void> {
+  if (JSON.stringify(await readMarker(deps)) === JSON.stringify(keys)) return;
   const key = markerKey(deps);
-  const op: Op = isConfigured
-    ? { type: 'put', key, value: encodeKey('true') }
+  const op: Op = keys
+    ? { type: 'put', key, value: encodeKey(JSON.stringify(keys)) }
     : { type: 'delete', key };
   await deps.store.txn({ compare: [], success: [op], failure: [] });
+}
+
+/**
+ * A configuration with `identity` alone declares that the keys are lost, so it is always accepted.
+ * @param backend the store below the encryption layer.
+ * @throws BootstrapError if a key has been removed, and an encrypted value is unreadable.
+ */
+export async function refuseRemovedKey(
+  deps: ApiDeps,
+  backend: KeyValueStore,
+  encryption: Encryption,
+): Promise<void> {
+  const keys = encryption.summarize();
+  const previous = await readMarker(deps);
+  if (previous === undefined || hasOnlyIdentity(keys) || !lacksKeyOf(keys, previous)) return;
+  const { root } = deps.layout;
+  const builtInResourceOf = createKeyToResource(deps.resources, deps.layout);
+  const resourceOf = (key: string) => builtInResourceOf(key) ?? customResourceOf(key, root);
+  await loadKind(encryption.wrap(backend, resourceOf), `${root}/`, (kvs) => {
+    refuseAnyEncrypted(kvs.filter(({ value }) => isUndecryptable(value)));
+  });
+}
+
+/** The CRDs are not served yet, but their objects are under GROUP/PLURAL, and GROUP has a dot. */
+function customResourceOf(key: string, root: string): EncryptedResource | undefined {
+  const [group = '', plural = ''] = key.slice(root.length + 1).split('/');
+  return group.includes('.') ? { group, plural } : undefined;
 }
 
 /** @throws BootstrapError if the store has an encrypted value. */
 export async function refuseEncryptedData(deps: ApiDeps): Promise<void> {
   const { store, layout, resources, caches } = deps;
-  if (await isMarked(deps)) {
+  if ((await readMarker(deps)) !== undefined) {
     await loadKind(store, `${layout.root}/`, refuseAnyEncrypted);
     return;
   }
@@ -75,6 +121,6 @@ function refuseAnyEncrypted(kvs: readonly KeyValue[]): void {
 
 const createRefusal = (key: string): BootstrapError =>
   new BootstrapError(
-    `the store has encrypted objects, such as ${key}. Start this server with the --encryption-provider-config that has their key. ` +
+    `the store has encrypted objects that this server cannot read, such as ${key}. Start this server with the --encryption-provider-config that has their key. ` +
       'If there is none, see "An encryption key is lost" in docs/guides/troubleshoot.md',
   );

@@ -27,6 +27,8 @@ export interface Encryption {
   readonly readText: () => string;
   /** From now on, `agreement` learns of reloaded keys before they are used, and can refuse writes. */
   readonly guardWith: (agreement: KeyAgreement) => void;
+  /** Calls `listener` after each reload, once the new keys are in use. */
+  readonly onReload: (listener: () => void) => void;
   /** Switches to another EncryptionConfiguration, as a reload of the file does. */
   readonly reconfigure: (text: string) => Promise<void>;
 }
@@ -90,6 +92,7 @@ export async function openEncryption(
     guardWith: (agreement) => {
       guard = agreement;
     },
+    onReload: (listener) => void listeners.push(listener),
     reconfigure: async (contents) => {
       onChange({ ...current, keys: await readEncryptionConfig(contents) });
     },

@@ -4,14 +4,19 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { readEncryptionConfig } from '../../../apiserver/encryption/index.js';
+import { encryptValue } from '../../../apiserver/encryption/value-transformer.js';
 import { parseFlags } from '../../../cluster/flags/config.js';
 import { flagClasses } from '../../../cluster/flags/flag-classes.js';
 import { startServer } from '../../../cluster/server/server.js';
+import { txnOf } from '../../contracts/operations.js';
 import { runEtcd } from '../../store/etcd-server/running-etcd.js';
 import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { ApiClient } from '../../support/clients/api-client.js';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
 import { configMap } from '../../support/objects/objects.js';
+import { until } from '../../support/until.js';
 import { expectResultsAt, flagsAt, sharedCases } from './stored-settings.js';
 
 const inDefault = (plural) => `/api/v1/namespaces/default/${plural}`;
@@ -56,11 +61,11 @@ beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), 'frontdesk-settings-')))
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Runs a server on the test's data directory until `use` resolves, and returns its log. */
-async function withServer(flags, use = () => undefined) {
+async function withServer(flags, use = () => undefined, deps = {}) {
   const logged = [];
   const log = (message, fields) => logged.push(`${message} ${JSON.stringify(fields)}`);
   const config = parseFlags(['--secure-port=0', `--data-dir=${join(dir, 'data')}`, ...flags]);
-  const server = await startServer(config, undefined, { log });
+  const server = await startServer(config, undefined, { log, ...deps });
   const api = new ApiClient(server.url, server.kubeconfigs.forAdmin());
   try {
     await use(api);
@@ -122,17 +127,22 @@ describe('another --etcd-prefix', () => {
   });
 });
 
-describe('a server without --encryption-provider-config', () => {
-  const key = { aesgcm: { keys: [{ name: 'key1', secret: btoa('k'.repeat(32)) }] } };
-  const identity = { identity: {} };
-  function encryptionFlag(resource, providers) {
-    const header = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration' };
-    const path = join(dir, 'encryption.json');
-    const resources = [{ resources: [resource], providers }];
-    writeFileSync(path, JSON.stringify({ ...header, resources }));
-    return `--encryption-provider-config=${path}`;
-  }
+/** All keys have the same name, as if the file had been generated again. */
+const keyOf = (letter) => ({
+  aesgcm: { keys: [{ name: 'key1', secret: btoa(letter.repeat(32)) }] },
+});
+const [key, newKey] = [keyOf('k'), keyOf('n')];
+const identity = { identity: {} };
 
+function encryptionFlag(resource, providers) {
+  const header = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration' };
+  const path = join(dir, 'encryption.json');
+  const resources = [{ resources: [resource], providers }];
+  writeFileSync(path, JSON.stringify({ ...header, resources }));
+  return `--encryption-provider-config=${path}`;
+}
+
+describe('a server without --encryption-provider-config', () => {
   it('is refused until the last encrypted object has been rewritten', async () => {
     const start = (providers, use) => withServer([encryptionFlag('configmaps', providers)], use);
     const last = configMap('zz-last');
@@ -167,4 +177,53 @@ describe('a server without --encryption-provider-config', () => {
     },
     60_000,
   );
+});
+
+describe('a server without a key of its previous start', () => {
+  const secret = { metadata: { name: 'a' } };
+  const start = (providers, use) => withServer([encryptionFlag('secrets', providers)], use);
+  const refusal = 'cannot read, such as /registry/secrets/default/a.';
+
+  it('is refused until the objects of that key have been rewritten', async () => {
+    await start([key], (api) => api.post(inDefault('secrets'), secret));
+    await expect(start([newKey, identity])).rejects.toThrow(refusal);
+    await expect(withServer([encryptionFlag('configmaps', [key])])).rejects.toThrow(refusal);
+    await start([newKey, key], (api) => api.put(inDefault('secrets/a'), secret));
+    await start([newKey], async (api) => {
+      expect(await namesAt(api, inDefault('secrets'))).toEqual(['a']);
+    });
+  }, 60_000);
+
+  it('is refused if the key came from a reload', async () => {
+    const clock = new DeferredTimerClock(5_000);
+    const flags = [
+      encryptionFlag('secrets', [key]),
+      '--encryption-provider-config-automatic-reload',
+    ];
+    const reloadAndWrite = async (api) => {
+      const readMarker = async () =>
+        JSON.stringify((await api.get('/inspect/v1/keys?prefix=/registry/.encryption/')).json.keys);
+      const before = await readMarker();
+      encryptionFlag('secrets', [newKey, key]);
+      await until(async () => (await readMarker()) !== before || void clock.pass(5_000));
+      await api.post(inDefault('secrets'), secret);
+    };
+    await withServer(flags, reloadAndWrite, { clock });
+    await expect(start([key])).rejects.toThrow(refusal);
+  }, 60_000);
+
+  it('checks custom resources, whose CRDs it does not serve yet', async () => {
+    const etcd = await runEtcd();
+    onTestFinished(() => etcd.close());
+    const startWith = (providers) =>
+      withServer([`--etcd-servers=${etcd.url}`, encryptionFlag('*.example.com', providers)]);
+    await startWith([newKey, key, keyOf('u')]);
+    const keys = await readEncryptionConfig(readFileSync(join(dir, 'encryption.json'), 'utf8'));
+    const storeKey = Buffer.from('/registry/example.com/widgets/a');
+    const widgetKeys = keys({ group: 'example.com', plural: 'widgets' });
+    const value = encryptValue(widgetKeys, Buffer.from('{}'), storeKey);
+    await etcd.member.store.txn(txnOf([{ type: 'put', key: storeKey, value }]));
+    await startWith([newKey, key]);
+    await expect(startWith([key])).rejects.toThrow('such as /registry/example.com/widgets/a.');
+  }, 60_000);
 });
