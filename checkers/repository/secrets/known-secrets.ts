@@ -25,6 +25,8 @@ import {
 const minFoldedLength = 6;
 /** `Redactor` recognizes no shorter value. */
 const minHiddenLength = 4;
+/** Any other name may be a password that a template has put in the wrong place. */
+const ordinaryName = /^[a-z\d.:-]+$/;
 
 export const isCredentialKey = (key: string): boolean =>
   /pass|secret$|token|key$|credential/i.test(key);
@@ -128,7 +130,9 @@ export class KnownSecrets {
     this.#redactor ??= new Redactor(this.#secrets.values(), [
       ...this.#publicWords,
       ...[...this.#objectNames].filter(
-        (name) => ![...this.#inputValues].some(isFoldedPartOf(name, minHiddenLength)),
+        (name) =>
+          ordinaryName.test(name) &&
+          ![...this.#inputValues].some(isFoldedPartOf(name, minHiddenLength)),
       ),
     ]);
     const redacted = this.#redactor.text(text);
