@@ -17,7 +17,7 @@ function settingChangeOf(event: ConsoleEvent): string | undefined {
     case 'executed': {
       const { details } = event;
       const isHealOfAll = details.type === 'heal' && details.member === 'all';
-      return isHealOfAll || ['controllers', 'stall'].includes(details.type)
+      return isHealOfAll || ['controllers', 'stall', 'lag'].includes(details.type)
         ? details.type
         : undefined;
     }

@@ -58,7 +58,7 @@ describe('after the event buffer overflows', () => {
       overflowBuffer(buffer);
       const cluster = new ClusterState();
       for (const event of buffer.buffered.flatMap((it) => it.events)) cluster.handleEvent(event);
-      return [cluster.hasSpaceAlarm, cluster.areWatchesStalled];
+      return ['space alarm', 'watch delay'].map((fault) => cluster.faults.includes(fault));
     }
     const heal = (member: string) => ({ type: 'executed', details: { type: 'heal', member } });
     const faults = [
@@ -70,6 +70,7 @@ describe('after the event buffer overflows', () => {
     expect(replayAfter(...faults)).toEqual([true, true]);
     expect(replayAfter({ type: 'maintained', task: 'disarm' })).toEqual([false, true]);
     expect(replayAfter(heal('all'), heal('member-1'))).toEqual([false, false]);
+    expect(replayAfter({ type: 'executed', details: { type: 'lag' } })).toEqual([false, true]);
   });
 
   it('retains open watches until their member stops', () => {
