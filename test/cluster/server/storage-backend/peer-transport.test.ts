@@ -54,7 +54,7 @@ it('a member with a server-only certificate dials peers with a separate client c
   const deps = { clock: systemClock, log: () => undefined, signal: stop.signal };
   const open = async (at: number, tls: TlsFiles): Promise<Transport> => {
     // Safe because the transport reads no other fields.
-    const peers = { listenUrls: [urls[at]!], tls } as unknown as PeerConfig;
+    const peers = { listenUrls: [urls[at]!], advertiseUrls: [], tls } as unknown as PeerConfig;
     const transport = await openTransport({ peers, electionMs: 1000 }, undefined, deps);
     await transport!.start({ clusterId: 1n, memberId: BigInt(at + 1) }, handlers);
     return transport!;
