@@ -40,3 +40,17 @@ export function checkMemberRole(certificate: X509Certificate): string | undefine
     requiredUsages.every((usage) => usages.includes(usage));
   return isMember ? undefined : "its certificate is from the cluster's CA, but is not a member's";
 }
+
+/**
+ * Returns the reason to reject a certificate that a user or kubelet can obtain with a CSR. An
+ * operator's CA bundle for a peer or etcd port may include the cluster's CA, which signs those.
+ */
+export function rejectUsersAndKubelets(certificate: X509Certificate): string | undefined {
+  if (certificate.issuer !== `CN=${caCommonName}`) return undefined;
+  const { subject, ext_key_usage: usages = [] } = certificate.toLegacyObject();
+  // Every signer grants exactly one extended usage, though a CSR may repeat it.
+  if (new Set(usages).size !== 1) return undefined;
+  return subjectNames(subject).organizations.includes(mastersGroup)
+    ? undefined
+    : "its certificate is a user's or a kubelet's from the cluster's CA";
+}

@@ -4,6 +4,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
+import { rejectUsersAndKubelets } from '../../../apiserver/pki/member-certificate.js';
 import { isUnspecified, machineSans } from '../../../apiserver/pki/serving-sans.js';
 import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/self-signed.js';
 import { UsageError } from '../../flags/config.js';
@@ -58,9 +59,12 @@ export async function readListenerTls(request: TlsRequest): Promise<ListenerTls 
           paths: selfSignedPaths(request.directory),
         })
       : await readKeyPair(prefix, certificate, key);
+  // Only `frontdesk etcd` has limits, and it signs no CSRs.
+  const rules = files.limits
+    ? readTlsRules(files.limits, crlFlags[listenerType])
+    : { checkCertificate: rejectUsersAndKubelets };
   // As in etcd, setting a trusted CA implies that client certificates are required.
-  const rules = files.limits && readTlsRules(files.limits, crlFlags[listenerType]);
-  return { ...pair, trusted, requiresClientCert: trusted !== undefined, rules: rules ?? {} };
+  return { ...pair, trusted, requiresClientCert: trusted !== undefined, rules };
 }
 
 const selfSignedPaths = (directory: string | undefined): SelfSignedOptions['paths'] =>
