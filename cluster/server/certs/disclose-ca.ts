@@ -62,7 +62,9 @@ export function discloseCa(
   if (!mayHaveCaKey(context, authenticator, pki))
     throw refuse(`the CA is sent only for ${requirement}`);
   if (config.store.peers.listenUrls.length === 0)
-    throw refuse('a server without --cluster-address or --listen-peer-urls does not send its CA');
+    throw refuse(
+      'no member can join this server. Restart it with --cluster-address=IP, which keeps its data',
+    );
   const ca = { certificate: pki.authority, key: pki.authorityKey };
   if (!isGeneratedCa(ca, caCommonName)) throw refuse('a CA that the operator supplied is not sent');
   return ca;

@@ -98,7 +98,7 @@ export class MembershipGuard {
       options.onNotice?.('--join has no effect: this server is a cluster of its own', {
         reason: decision.warning,
         advice:
-          'this is expected after a recovery. The server exits if another one accepts the kubeconfig',
+          'this is expected after a recovery. The server exits if another one accepts the token or kubeconfig',
       });
     else
       options.onNotice?.('this member could not return through --join if it lost its disk', {

@@ -36,10 +36,18 @@ function chooseCluster(
   );
 }
 
+/** --cluster-address also makes the API reachable, which --listen-peer-urls alone would not. */
+function toPeerFlag(peerUrls: readonly string[]): string {
+  const urls = peerUrls.join();
+  const [, ipv4, ipv6] = /^https:\/\/(?:([\d.]+)|\[([\da-f:]+)\]):2380$/i.exec(urls) ?? [];
+  const address = ipv4 ?? ipv6;
+  return address === undefined ? `--listen-peer-urls=${urls}` : `--cluster-address=${address}`;
+}
+
 export const refusals = {
   cannotJoin: (reason: string): string =>
     `cannot join through ${reason} (--join needs a new token from "frontdesk member token", ` +
-    "or an administrator's kubeconfig of a running member. If that member has been replaced, copy the file again)",
+    "or a current copy of an administrator's kubeconfig of a running member)",
 
   databaseWithoutWal: (flags: StartFlags): string =>
     'cannot join: the data directory has a database but no write-ahead log. ' +
@@ -78,6 +86,5 @@ export const refusals = {
 
   peerFlagsAreMissing: ({ name, peerUrls }: MemberInfo): string =>
     'this cluster member cannot become ready without its peer flags. ' +
-    `Start it with --name=${name} --listen-peer-urls=${peerUrls.join()}` +
-    (peerUrls.some((url) => /^https:.*:2380$/.test(url)) ? ', or with its --cluster-address' : ''),
+    `Start it with --name=${name} ${toPeerFlag(peerUrls)}`,
 };

@@ -148,6 +148,7 @@ it('a server that no member can join does not send its CA', async () => {
   const server = await start(ownCa, {});
   expect((await server.request(path)).json).toMatchObject({
     code: 403,
-    message: 'a server without --cluster-address or --listen-peer-urls does not send its CA',
+    message:
+      'no member can join this server. Restart it with --cluster-address=IP, which keeps its data',
   });
 });

@@ -112,7 +112,7 @@ describe('decideStart', () => {
   const moveAside =
     'run "mv /data/member /data/member.$(date +%s)" and start this server again with --join';
   it.each([
-    ['usual', 'empty', 'rejected', 'cannot join through FILE: Unauthorized', 'copy the file again'],
+    ['usual', 'empty', 'rejected', 'cannot join through FILE: Unauthorized', 'needs a new token'],
     ['usual', 'database only', 'peer a', 'a database but no write-ahead log', moveAside],
     [
       'usual',
