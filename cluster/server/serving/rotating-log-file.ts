@@ -1,8 +1,9 @@
 // A log file that is rotated by size to names such as `audit-2026-01-02T03-04-05.678.log`. Backups
 // are pruned by count and age. Names and rules follow kube-apiserver's audit log. A write that fails,
 // as on a full disk, is retried, so lines wait in the stream's buffer instead of being lost.
-import { createReadStream, createWriteStream, existsSync, write } from 'node:fs';
-import { open, readdir, rename, rm } from 'node:fs/promises';
+// If another process moves or deletes the file, the next write creates a new one.
+import { constants, createReadStream, createWriteStream, existsSync, write } from 'node:fs';
+import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -15,9 +16,12 @@ import { sleep, type Clock } from '../../../runtime/time/clock.js';
 type Chunks = readonly { readonly chunk: Buffer }[];
 
 const maxRetryDelayMs = 500;
+/** A full pipe counts as a failure after this time, which is shorter than the shutdown timeout. */
+const maxStallMs = 2_000;
+const newline = 0x0a;
 
 export class RotatingLogFile extends Writable {
-  /** Called with the number of lines that could not be written after `stopRetrying`. */
+  /** Called at the end with the number of lines that could not be written after `stopRetrying`. */
   onLinesDropped: (lines: number) => void = () => undefined;
   /** Called when a write fails, or the compression or pruning of backups. */
   onFailure: (error: unknown) => void = () => undefined;
@@ -27,6 +31,9 @@ export class RotatingLogFile extends Writable {
   /** Undefined if no file is open. The next write opens one. */
   #file: OpenedFile | undefined;
   #isRetrying = true;
+  /** The time spent waiting since the last successful write. */
+  #stalledMs = 0;
+  #droppedLines = 0;
   #size: number;
   /** Serializes the compression and pruning of backups in the background. */
   #cleanup = Promise.resolve();
@@ -46,7 +53,7 @@ export class RotatingLogFile extends Writable {
     return new RotatingLogFile(path, rotation, clock, await openForAppend(path));
   }
 
-  /** Makes a failed write final, so that the stream can end while the disk is full. */
+  /** Makes a failed write final, so that the stream can end while the log is stalled. */
   stopRetrying(): void {
     this.#isRetrying = false;
   }
@@ -62,6 +69,7 @@ export class RotatingLogFile extends Writable {
   }
 
   override _final(done: Done): void {
+    if (this.#droppedLines > 0) this.onLinesDropped(this.#droppedLines);
     this.#cleanup
       .then(() => this.#file?.close())
       .then(() => {
@@ -85,32 +93,46 @@ export class RotatingLogFile extends Writable {
   }
 
   async #writeBatch(chunks: readonly Buffer[]): Promise<void> {
-    if (chunks.length === 0) return;
-    let rest = Buffer.concat(chunks);
-    let delayMs = 1;
-    while (rest.length > 0) {
+    const bytes = Buffer.concat(chunks);
+    let written = 0;
+    while (written < bytes.length) {
       try {
-        this.#file ??= await openForAppend(this.#path);
-        const { bytesWritten } = await this.#file.write(rest);
-        rest = rest.subarray(bytesWritten);
-        delayMs = 1;
-      } catch (error) {
-        // EAGAIN means only that the reader of stdout is behind.
-        const isBehind = error instanceof Error && 'code' in error && error.code === 'EAGAIN';
-        if (!isBehind) this.onFailure(error);
-        if (!isBehind && !this.#isRetrying) {
-          this.onLinesDropped(rest.toString('latin1').split('\n').length - 1);
-          return;
+        if (await this.#file?.isMoved()) {
+          // This also frees the space of a deleted file.
+          await this.#close();
+          // The new file must not start in the middle of a line.
+          written = bytes.subarray(0, written).lastIndexOf(newline) + 1;
+          this.#size = bytes.length - written;
         }
-        await sleep(this.#clock, delayMs);
-        delayMs = Math.min(2 * delayMs, maxRetryDelayMs);
+        this.#file ??= await openForAppend(this.#path);
+        written += (await this.#file.write(bytes.subarray(written))).bytesWritten;
+        this.#stalledMs = 0;
+      } catch (error) {
+        if (await this.#waitForRetry(error)) continue;
+        this.#droppedLines += bytes.toString('latin1', written).split('\n').length - 1;
+        return;
       }
     }
   }
 
-  async #rotate(): Promise<void> {
+  /** Returns false if the write must not be retried. */
+  async #waitForRetry(error: unknown): Promise<boolean> {
+    const isReaderBehind = hasCode(error, 'EAGAIN') && this.#stalledMs < maxStallMs;
+    if (!isReaderBehind) this.onFailure(error);
+    if (!isReaderBehind && !this.#isRetrying) return false;
+    const delayMs = Math.min(this.#stalledMs + 1, maxRetryDelayMs);
+    await sleep(this.#clock, delayMs);
+    this.#stalledMs += delayMs;
+    return true;
+  }
+
+  async #close(): Promise<void> {
     await this.#file?.close().catch(this.onFailure);
     this.#file = undefined;
+  }
+
+  async #rotate(): Promise<void> {
+    await this.#close();
     this.#size = 0;
     let timeMs = this.#clock.now();
     // The name can be taken after two rotations in one millisecond, or if the clock went back.
@@ -150,6 +172,8 @@ const fileMode = 0o600;
 interface OpenedFile {
   readonly size: number;
   readonly isRegular: boolean;
+  /** Resolves to true if the path no longer leads to this regular file. */
+  isMoved(): Promise<boolean>;
   write(bytes: Buffer): Promise<{ readonly bytesWritten: number }>;
   close(): Promise<void>;
 }
@@ -157,21 +181,37 @@ interface OpenedFile {
 const stdout: OpenedFile = {
   size: 0,
   isRegular: false,
+  isMoved: () => Promise.resolve(false),
   write: (bytes) => promisify(write)(1, bytes),
   close: () => Promise.resolve(),
 };
 
 async function openForAppend(path: string): Promise<OpenedFile> {
   if (path === '-') return stdout;
-  const file = await open(path, 'a', fileMode);
-  const stats = await file.stat();
+  const first = await open(path, 'a', fileMode);
+  const stats = await first.stat();
+  // A write that blocks on a full pipe would keep the process from exiting. Only a blocking open
+  // waits for the pipe's reader, so the pipe is opened twice.
+  const file =
+    stats.isFIFO() && process.platform !== 'win32'
+      ? await open(path, constants.O_WRONLY | constants.O_NONBLOCK).finally(() => first.close())
+      : first;
+  const isMoved = (): Promise<boolean> =>
+    stat(path).then(
+      ({ ino }) => ino !== stats.ino,
+      (error: unknown) => hasCode(error, 'ENOENT'),
+    );
   return {
     size: stats.size,
     isRegular: stats.isFile(),
+    isMoved: async () => stats.isFile() && (await isMoved()),
     write: (bytes) => file.write(bytes),
     close: () => file.close(),
   };
 }
+
+const hasCode = (error: unknown, code: string): boolean =>
+  error instanceof Error && 'code' in error && error.code === code;
 
 function backupPath(path: string, timeMs: number): string {
   const time = new Date(timeMs).toISOString().replaceAll(':', '-').replace('Z', '');

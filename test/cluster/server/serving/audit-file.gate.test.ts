@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { constants, openSync } from 'node:fs';
+import { closeSync, constants, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { expect, it } from '@jest/globals';
 import { onTestFinished } from '../../../support/cleanup.js';
@@ -40,3 +40,25 @@ itOnPosix('refuses audited requests while the reader of the log stalls', async (
   expect(text.match(/evidence\?pad=/g)).toHaveLength(readCount);
   expect(text).toContain('"requestURI":"/readyz"');
 });
+
+itOnPosix(
+  'stops while the reader of the log stalls, and reports the lost events once',
+  async () => {
+    useFiles({});
+    execFileSync('mkfifo', ['audit.pipe']);
+    const fd = openSync('audit.pipe', constants.O_RDONLY | constants.O_NONBLOCK);
+    onTestFinished(() => closeSync(fd));
+    const lost = [];
+    const server = await TestServer.start(['--audit-log-path=audit.pipe'], {
+      log: (message, fields) => {
+        if (message === 'audit events were lost at shutdown') lost.push(Number(fields.events));
+      },
+    });
+    // A pipe holds at most 1 MiB.
+    for (let count = 0; count < 30; count++)
+      await server.request(`${configmaps}?pad=${'0'.repeat(50_000)}`);
+    await server.stop();
+    expect(lost).toHaveLength(1);
+    expect(lost[0]).toBeGreaterThanOrEqual(9);
+  },
+);

@@ -1,5 +1,5 @@
 // Tests log rotation by size, and removal of old files by count and age.
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -95,6 +95,19 @@ it('reports the lost lines and ends once it may not retry', async () => {
   await new Promise((resolve) => file.end(resolve));
   await mkdir(tempDir);
   expect(lost).toEqual([1]);
+});
+
+it.each([
+  ['deleted', (path: string) => rm(path)],
+  ['moved', (path: string) => rename(path, `${path}.1`)],
+  ['replaced', (path: string) => rename(path, `${path}.1`).then(() => writeFile(path, ''))],
+])('writes to a new file after the file was %s', async (_, change) => {
+  const path = join(tempDir, 'audit.log');
+  const file = await RotatingLogFile.open(path, all, systemClock);
+  await new Promise((resolve) => file.write('one\n', resolve));
+  await change(path);
+  await new Promise((resolve) => file.end('two\n', resolve));
+  expect(await read('audit.log')).toBe('two\n');
 });
 
 it('compresses rotated files', async () => {
