@@ -1,17 +1,17 @@
-// Checks generated interleavings of writes, compactions and consumers against a list of the writes.
+// Checks generated interleavings of puts, deletes, compactions and consumers against a list of the writes.
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { memoryBackend } from '../../../../store/backend/backend.js';
 import { StoreError } from '../../../../store/errors.js';
-import type { WatchBatch } from '../../../../store/kv.js';
+import type { WatchBatch, WatchEvent } from '../../../../store/kv.js';
 import type { StateMachine } from '../../../../store/state/state-machine.js';
-import { putOp, range, text } from '../../../contracts/operations.js';
+import { deleteOp, putOp, range, text } from '../../../contracts/operations.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { apply, command, finishCompaction, openMachine } from '../machines.js';
 
 interface Written {
   readonly revision: number;
-  readonly keys: readonly string[];
+  readonly changes: readonly { readonly type: WatchEvent['type']; readonly key: string }[];
 }
 
 const nextIteration = () => new Promise(setImmediate);
@@ -52,11 +52,11 @@ class Consumer {
 
   check(history: readonly Written[]): void {
     const expected = history
-      .map(({ revision, keys }) => ({
+      .map(({ revision, changes }) => ({
         revision,
-        keys: keys.filter((key) => key.startsWith(this.#prefix)),
+        changes: changes.filter(({ key }) => key.startsWith(this.#prefix)),
       }))
-      .filter(({ revision, keys }) => revision >= this.#startRevision && keys.length > 0);
+      .filter(({ revision, changes }) => revision >= this.#startRevision && changes.length > 0);
     const { received, compactRevision } = this;
     const isComplete = compactRevision === undefined;
     expect(received).toEqual(isComplete ? expected : expected.slice(0, received.length));
@@ -67,21 +67,34 @@ class Consumer {
 
   #record(batch: WatchBatch | undefined): void {
     if (batch === undefined) return;
-    const keys = batch.events.map(({ kv }) => text(kv.key));
-    this.received.push({ revision: batch.revision, keys });
+    const changes = batch.events.map(({ type, kv }) => ({ type, key: text(kv.key) }));
+    this.received.push({ revision: batch.revision, changes });
   }
 }
 
 const key = fc.constantFrom('a', 'ab', 'b', 'c');
 const revisionsAgo = fc.integer({ min: -2, max: 12 });
+const change = fc.record({ type: fc.constantFrom('put', 'delete'), key });
+const txn = fc.uniqueArray(change, { minLength: 1, selector: (each) => each.key });
 const action = fc.oneof(
-  { weight: 8, arbitrary: fc.record({ put: fc.uniqueArray(key, { minLength: 1 }) }) },
+  { weight: 10, arbitrary: fc.record({ txn }) },
   { weight: 3, arbitrary: fc.record({ prefix: key, revisionsAgo, polls: fc.boolean() }) },
   { weight: 8, arbitrary: fc.record({ read: fc.nat() }) },
-  { weight: 1, arbitrary: fc.record({ keptRevisions: fc.nat(12) }) },
+  { weight: 2, arbitrary: fc.record({ keptRevisions: fc.nat(12) }) },
   { weight: 5, arbitrary: fc.constantFrom('flush', 'wait', 'finishCompaction') },
 );
 type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
+
+/** Applies a transaction, and returns its changes. A delete of a missing key changes nothing. */
+function write(machine: StateMachine, existing: Set<string>, ops: Written['changes']): Written {
+  apply(machine, command(...ops.map((op) => (op.type === 'put' ? putOp : deleteOp)(op.key))));
+  const changes = ops.filter((op) => op.type === 'put' || existing.has(op.key));
+  for (const op of changes) {
+    if (op.type === 'put') existing.add(op.key);
+    else existing.delete(op.key);
+  }
+  return { revision: machine.revision, changes };
+}
 
 async function checkHistory(sliceBudget: number, actions: readonly Action[]): Promise<void> {
   const clock = new SteppedClock();
@@ -92,6 +105,7 @@ async function checkHistory(sliceBudget: number, actions: readonly Action[]): Pr
     watchers: { maxQueueBatches: 2, maxQueueBytes: 1e6, maxWatchers: 100 },
   });
   const history: Written[] = [];
+  const existing = new Set<string>();
   const consumers: Consumer[] = [];
   const revisionBefore = (count: number) => Math.max(1, machine.revision - count);
   for (const step of actions) {
@@ -104,10 +118,7 @@ async function checkHistory(sliceBudget: number, actions: readonly Action[]): Pr
     else if ('prefix' in step) {
       const startRevision = revisionBefore(step.revisionsAgo);
       consumers.push(new Consumer(machine, step.prefix, startRevision, step.polls));
-    } else {
-      apply(machine, command(...step.put.map((each) => putOp(each))));
-      history.push({ revision: machine.revision, keys: step.put });
-    }
+    } else history.push(write(machine, existing, step.txn));
   }
   do {
     for (const consumer of consumers) void consumer.read();
