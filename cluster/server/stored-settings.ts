@@ -89,7 +89,7 @@ async function applyRanges(
     log('--service-cluster-ip-range differs from the stored range, which stays in use', {
       flag: serviceIpRanges.join(),
       stored: stored.join(),
-      advice: 'Restart with the stored range. To get more addresses, create another ServiceCIDR.',
+      advice: adviseOnRanges(serviceIpRanges, stored),
     });
   const ports = await listNodePortsOutside(deps, nodePortRange);
   if (ports.length > 0)
@@ -97,4 +97,13 @@ async function applyRanges(
       count: String(ports.length),
       example: String(ports[0]),
     });
+}
+
+/** As in kube-apiserver, the flag decides the IP families, and the ServiceCIDRs the addresses. */
+function adviseOnRanges(ranges: readonly string[], stored: readonly string[]): string {
+  const familyOf = (range: string): string => (range.includes(':') ? 'IPv6' : 'IPv4');
+  const missing = ranges.map(familyOf).find((family) => !stored.map(familyOf).includes(family));
+  return missing === undefined
+    ? 'Restart with the stored range. To get more addresses, create another ServiceCIDR.'
+    : `New Services that need an ${missing} address fail with "range is full" unless another ServiceCIDR has one. Restart with the stored range, or add the ${missing} range after it.`;
 }

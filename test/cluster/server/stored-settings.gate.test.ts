@@ -112,6 +112,12 @@ it('a changed flag takes effect, or the log reports what stays', async () => {
   expect(serving.checkIP('10.43.0.1')).toBe('10.43.0.1');
 }, 120_000);
 
+it('a range of another IP family is reported with its effect on new Services', async () => {
+  await withServer([]);
+  const log = await withServer(['--service-cluster-ip-range=fd00::/112']);
+  expect(log).toContain('New Services that need an IPv6 address fail');
+}, 60_000);
+
 describe('another --etcd-prefix', () => {
   it('is refused on the embedded store', async () => {
     await withServer(['--etcd-prefix=/first']);
