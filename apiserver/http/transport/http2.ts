@@ -41,7 +41,7 @@ export interface Http2Limits extends ConnectionLimits {
 const keepsPaddedHeaders = { strictFieldWhitespaceValidation: false };
 
 const droppedHeaderMessage =
-  'a request header, such as the Impersonate-User of --as, has a control character, or whitespace around its value';
+  'a request header has whitespace around its value, or a control character; check the token, the values of --as and --as-group, and any header that you add';
 
 export type RequestListener = (
   request: HttpRequest,
