@@ -1,6 +1,7 @@
 // Reloads certificates, keys and configuration files while the server runs. It polls, because file
 // system notifications miss the symlink swap that updates a mounted volume.
 import { stat } from 'node:fs/promises';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.js';
 import type { CertificateSource } from './certs/expiration-metric.js';
@@ -95,7 +96,7 @@ async function poll<T>(
       onChange?.(value);
       log('file reloaded', fields);
     } catch (error) {
-      log('failed to reload file', fields, error);
+      log('failed to reload file', { ...fields, error: errorMessage(error) });
       mustRetry = error instanceof RetryableReloadError;
     }
   }

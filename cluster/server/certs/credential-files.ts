@@ -76,8 +76,12 @@ export async function readKeyPair(
   return readFlagFile(key.flag, key.path, (text) => parseKeyPair([pem, text]), read);
 }
 
+const encryptedKeyHeader = /^(?:-----BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED)/m;
+
 /** Throws if the key does not match, which happens while only one file has been replaced. */
 export function parseKeyPair([certificate = '', key = '']: readonly string[]): KeyPair {
+  if (encryptedKeyHeader.test(key))
+    throw new Error('the private key is encrypted with a passphrase; decrypt it with openssl pkey');
   if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
     throw new Error('the private key does not match the certificate');
   // OpenSSL also rejects a weak key, which must not replace one that works.
@@ -122,10 +126,16 @@ const servingKeyFlag = ({ servingFiles }: Config): string =>
  * could not be identified.
  */
 export function checkCertificate(pem: string): string {
+  let count: number;
   try {
-    if (parsePemCertificates(pem).length > 0) return pem;
+    count = parsePemCertificates(pem).length;
   } catch (cause) {
     throw new Error('a certificate in it cannot be read', { cause });
   }
-  throw new Error('no PEM certificate in it');
+  if (count === 0) throw new Error('no PEM certificate in it');
+  // Windows PowerShell appends to a file in UTF-16, which puts a NUL after each character.
+  const begunCount = pem.replaceAll('\0', '').match(/^-----BEGIN CERTIFICATE-----/gm)?.length ?? 0;
+  if (begunCount > count)
+    throw new Error('a certificate in it is incomplete, or has another text encoding');
+  return pem;
 }
