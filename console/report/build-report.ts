@@ -27,10 +27,8 @@ const maxTextLength = 100_000;
 const rowsPerYield = 50;
 /** The page interprets these fields, whose values come from frontdesk and not from users. */
 const ownFields = new Set(['outcome', 'failedAt']);
-/** The server builds the messages with these reasons from identifiers and its own words. */
-const reasonsWithoutValues = new Set(['NotFound', 'AlreadyExists', 'Expired', 'Gone']);
-/** The start of the part of a path that a client fills freely. */
-const freePartOfPath = /\?|\/proxy\/|$/;
+/** Matches a character that an ordinary name lacks, or a run of the length of a random token. */
+const unlikeName = /[^a-z\d.:-]|[a-z\d]{24}/;
 
 export async function buildReport(
   { summary, runs, secrets = [] }: ReportInput,
@@ -62,15 +60,21 @@ const headingsOf = ({ verdict, sections }: ReportSummary): string[] => [
   ...sections.map(({ title }) => title),
 ];
 
+/** A rejected request may have any text in place of a name, such as a password sent by mistake. */
+const isFreeText = (name: string, { code = 0 }: RequestRecord): boolean =>
+  code >= 400 && unlikeName.test(name);
+
+function identifiersOfRequest(request: RequestRecord): string[] {
+  const { user, kind, resource, namespace, name, reason = '' } = request;
+  // A message repeats its reason in words, such as `not found`.
+  const reasonInWords = reason.replace(/\B[A-Z]/g, ' $&').toLowerCase();
+  const names = [namespace, name].filter((it) => !isFreeText(it, request));
+  return [user, kind, resource, reasonInWords, ...names];
+}
+
 /** Returns what the table shows unredacted, and what the page filters and links by. */
 const identifiersOf = ({ requests, writes }: Recording): string[] => [
-  ...requests.flatMap(({ user, kind, resource, namespace, name }) => [
-    user,
-    kind,
-    resource,
-    namespace,
-    name,
-  ]),
+  ...requests.flatMap(identifiersOfRequest),
   ...writes.flatMap((write) => [write.resource.kind, write.resource.namespace, nameOf(write)]),
 ];
 
@@ -131,15 +135,27 @@ function diffOf({ type, before, after }: RecordedWrite, redactor: Redactor): str
 
 /** Identifiers are never searched, because a gap in a known name would show the value. */
 function redactRequest(request: RequestRecord, redactor: Redactor): RequestRecord {
-  const { path, reason = '', message, command } = request;
-  const freeStart = path.search(freePartOfPath);
-  const mayQuoteValue = message !== undefined && !reasonsWithoutValues.has(reason);
+  const { path, namespace, name, generateName, message, command } = request;
+  const redact = (text: string): string => redactor.text(text);
+  const redactName = (text: string): string => (isFreeText(text, request) ? redact(text) : text);
+  const freeStart = findFreePartOfPath(request);
   return {
     ...request,
-    path: path.slice(0, freeStart) + redactor.text(path.slice(freeStart)),
-    ...(mayQuoteValue && { message: redactor.text(message) }),
-    ...(command !== undefined && { command: [redactor.text(command.join(' '))] }),
+    namespace: redactName(namespace),
+    name: redactName(name),
+    path: path.slice(0, freeStart) + redact(path.slice(freeStart)),
+    ...(generateName !== undefined && { generateName: redactName(generateName) }),
+    ...(message !== undefined && { message: redact(message) }),
+    ...(command !== undefined && { command: [redact(command.join(' '))] }),
   };
+}
+
+/** Returns the index from which a client may have filled the path freely. */
+function findFreePartOfPath(request: RequestRecord): number {
+  const { path, resource, namespace, name, code = 0 } = request;
+  if (resource === '' && code >= 400) return 0;
+  const freeName = [namespace, name].find((it) => isFreeText(it, request) && path.includes(it));
+  return freeName === undefined ? path.search(/\?|\/proxy\/|$/) : path.indexOf(freeName);
 }
 
 /** Returns a page that holds its script, style and data, and is not allowed to load anything. */

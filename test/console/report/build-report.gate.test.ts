@@ -1,6 +1,7 @@
 // Tests the content of failure reports, on a running cluster.
 import { expect, it } from '@jest/globals';
 import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
+import { startWebhook } from '../../support/mock-servers/webhook-server.js';
 import { readReport } from '../../support/read-report.js';
 import { unpackReport } from '../../../console/report/packed-report.js';
 import { Viewer } from '../viewer.js';
@@ -58,6 +59,49 @@ it('has no value that a Secret has or once had, in any place', async () => {
   const { sections, runs } = readReport(page);
   expect(sections[0].text).toBe('expected [Secret s/a] to be [Secret s/a #2]');
   expect(runs[0].rows[2].changes[0].diff).toMatch(/- {2}a: .*s\/a].*\n\+ {2}a: .*s\/a #2]/);
+});
+
+it.each(['Made-Up_Password', 'a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4'])(
+  'hides the value %s if a client has sent it as a name or a path',
+  async (value) => {
+    const { api } = state;
+    await api.post(secrets, { metadata: { name: 's' }, stringData: { a: value } });
+    await api.get(`${configMaps}/${value}`);
+    await api.get(`/hooks/${value}`);
+    await api.post(`/api/v1/namespaces/${value}/configmaps`, { metadata: { name: 'a' } });
+    await api.post(configMaps, { metadata: { generateName: `${value}_` } });
+    const page = await html(`cannot log in with ${value}`);
+    expect(page).not.toContain(value);
+    expect(readReport(page).runs[0].rows[1]).toMatchObject({ name: '[Secret s/a]', code: 404 });
+  },
+);
+
+it('hides a value in the message of a webhook, whatever its reason', async () => {
+  const status = { code: 409, reason: 'AlreadyExists', message: 'made-up-value is in use' };
+  const hook = await startWebhook(() => ({ allowed: false, status }));
+  try {
+    const { api } = state;
+    await api.post(secrets, { metadata: { name: 's' }, stringData: { a: 'made-up-value' } });
+    const rule = { operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'] };
+    const webhook = {
+      name: 'unique.example.com',
+      clientConfig: { url: hook.url, caBundle: hook.caBundle },
+      rules: [{ ...rule, resources: ['configmaps'] }],
+      sideEffects: 'None',
+      admissionReviewVersions: ['v1'],
+    };
+    await api.post('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
+      metadata: { name: 'unique' },
+      webhooks: [webhook],
+    });
+    await api.post(configMaps, { metadata: { name: 'a' } });
+    expect(readReport(await html()).runs[0].rows.at(-1)).toMatchObject({
+      reason: 'AlreadyExists',
+      message: expect.stringContaining('[Secret s/a] is in use'),
+    });
+  } finally {
+    await hook.close();
+  }
 });
 
 it('numbers the values of a Secret that still exists from the oldest', async () => {
