@@ -30,7 +30,7 @@ export const whatIsStored: Lesson = {
       command: 'frontdesk inspect /registry/configmaps/default/notes -o pretty',
       requires: [exists('configmaps/notes')],
       result: [readKey('configmaps/notes')],
-      explanation: `The value is the object as JSON, shown here as YAML and without its \`managedFields\`, which a later lesson explains. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
+      explanation: `The value is the object as JSON. \`-o pretty\` shows it as YAML and without its \`managedFields\`, which a later lesson explains. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
       etcdctl: {
         purpose: 'The client of etcd, etcdctl, reads the same key:',
         command: 'etcdctl get /registry/configmaps/default/notes',

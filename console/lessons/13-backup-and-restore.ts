@@ -30,7 +30,7 @@ export const backupAndRestore: Lesson = {
       command: 'frontdesk snapshot save backup.db',
       requires: [exists(treasure)],
       result: [reported('snapshot')],
-      explanation: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
+      explanation: 'The file contains the whole store as it is now, in etcd’s snapshot format.',
       etcdctl: {
         purpose: 'On a real cluster, you will use etcdctl for this. It also works with frontdesk:',
         command: 'etcdctl snapshot save backup.db',

@@ -34,7 +34,7 @@ export const onePodOneKey: Lesson = {
       requires: [exists('pods/demo', { version: 1 })],
       result: [wrote('pods/demo', { version: 2 }, ({ verb }) => verb !== 'delete')],
       explanation:
-        'The log lists only the fields that have changed. But the store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row has another dot.',
+        '`frontdesk log` lists only the fields that have changed. But the store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row has another dot.',
     },
     {
       instruction: 'List the Pods.',

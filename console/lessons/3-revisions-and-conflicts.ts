@@ -73,7 +73,7 @@ export const revisionsAndConflicts: Lesson = {
       requires: [exists(price, atPrice(3)), hasHistory(price)],
       result: [readHistory(price)],
       explanation:
-        'Your ConfigMap has three revisions, one for each dot. The rejected write left none.',
+        'Your ConfigMap has three revisions since it was last created, one for each dot. The rejected write left none.',
     },
     {
       instruction: 'Find out which change set each line.',

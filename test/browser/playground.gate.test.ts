@@ -109,4 +109,17 @@ describeWithBrowser('the playground', (executablePath) => {
     await ui.page.getByRole('heading', { name: 'One Pod, one key' }).waitFor();
     expect(ui.page.workers()).toHaveLength(6);
   });
+
+  it('points to the set-up if the command of a step ends without its result', async () => {
+    await ui.open('#lesson=13');
+    await ui.console.setSpeed('Real time');
+    await ui.runStep(0);
+    await ui.run('etcdctl snapshot save other.db');
+    await ui.page.locator('#lessons .done').nth(1).waitFor();
+    await ui.runStep(2);
+    await ui.button('It starts again.').click();
+    await ui.page.locator('#lessons section[aria-live] .command button').click();
+    await ui.expectOutput('backup.db does not exist');
+    await ui.page.getByText('ended without the expected result').waitFor();
+  });
 });

@@ -48,6 +48,11 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
           {...(!isTyped(step) && { onRun: () => embedder.value?.showConsole() })}
         />
       )}
+      {lessons.lacksResult && (
+        <p>
+          <b>The command has ended without the expected result.</b> Set the step up, and try again.
+        </p>
+      )}
       {control && !mayControl && (
         <p class="error">
           This console is read-only. To enable its controls, start the server with

@@ -56,6 +56,8 @@ export class LessonsState {
   readonly measured = signal<readonly WriteLatency[]>([]);
   /** How the cluster differs from the precondition of the current step. */
   readonly differences = signal('');
+  /** The latest position at which the step's own command has ended without its result. */
+  readonly #missedPosition = signal<LessonPosition | undefined>(undefined);
   /** If set, the commands are shown with `frontdesk` in place of `kubectl`. */
   readonly lacksKubectl = signal(loadLessons().lacksKubectl === true);
   /** The lesson that the learner has left for the list. It can be resumed until another one opens. */
@@ -295,9 +297,26 @@ export class LessonsState {
   };
 
   handleEndedCommand({ line, exitCode }: EndedCommand): void {
-    const command = this.#progress?.step?.command;
-    if (command !== undefined && isSameCommand(line, command))
-      this.#advance({ type: 'typed', hasFailed: exitCode !== 0 }, 0);
+    const progress = this.#progress;
+    if (progress?.step === undefined) return;
+    const { command, keepsRunning } = progress.step;
+    const isOwn = isSameCommand(line, command);
+    if (keepsRunning !== true && (isOwn || isSameCommand(line, this.commandLine(command))))
+      void this.#noteMissingResult(progress);
+    if (isOwn) this.#advance({ type: 'typed', hasFailed: exitCode !== 0 }, 0);
+  }
+
+  async #noteMissingResult(progress: LessonProgress): Promise<void> {
+    const { position } = progress;
+    await delay(2 * eventsDelayMs);
+    if (progress.isUnderway) await delay(resultDelayMs);
+    if (progress.position === position) this.#missedPosition.value = position;
+  }
+
+  /** No precondition covers the files and variables of a terminal, which can make a command fail. */
+  get lacksResult(): boolean {
+    const missed = this.#missedPosition.value;
+    return missed !== undefined && missed === this.#progress?.position;
   }
 
   #update(changes: Partial<OpenLesson>): void {
