@@ -69,7 +69,7 @@ const controllers: readonly Controller[] = [
     name: 'authentication-info',
     start: startClusterAuthenticationTrust,
     isCore: true,
-    startsInBackground: true,
+    watchesLargeKind: true,
     seeds: ({ rootCa }) =>
       rootCa === undefined ? [] : [buildAuthenticationConfigMap(rootCa.authenticationInfo)],
   },

@@ -172,7 +172,7 @@ async function serve(
     aggregatedApis: aggregator,
     garbageCollector: collectsGarbage ? new CollectorHandle() : undefined,
   };
-  await startCoreControllers(options);
+  await startCoreControllers(config, options);
   await serveEtcdClients(config, context, pki, caBundle);
   warnOfUnservedVersions(config, deps.resources, context.log);
   void warnAboutUnboundUsers(config, context, access.rbac);
@@ -268,8 +268,10 @@ async function prepareCluster(
 }
 
 /** Resolves when the controllers that readiness depends on have started. */
-async function startCoreControllers(options: ControllersOptions): Promise<void> {
-  const background = coreControllers.filter(({ startsInBackground }) => startsInBackground);
+async function startCoreControllers(config: Config, options: ControllersOptions): Promise<void> {
+  const background = coreControllers.filter(
+    ({ watchesLargeKind }) => watchesLargeKind === true && config.etcd !== undefined,
+  );
   const awaited = coreControllers.filter((controller) => !background.includes(controller));
   await startControllers(options, awaited);
   void startControllers(options, background);

@@ -15,11 +15,14 @@ export interface Controller {
   readonly name: string;
   /**
    * True for a controller that is part of the API server. It cannot be disabled, and the server is
-   * not ready until it has started, unless `startsInBackground` is set.
+   * not ready until it has started, except as `watchesLargeKind` says.
    */
   readonly isCore?: boolean;
-  /** True for a core controller that watches a kind which can take long to load. */
-  readonly startsInBackground?: boolean;
+  /**
+   * True for a core controller whose kind can take long to load from an external etcd. Readiness
+   * does not wait for it there.
+   */
+  readonly watchesLargeKind?: boolean;
   /** Starts the controller. Resolves once its informers have synced. */
   readonly start: (context: ControllerContext) => Promise<void> | void;
   /**
