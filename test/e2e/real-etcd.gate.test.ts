@@ -86,8 +86,10 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     const store = await connect([etcd], { requestTimeoutMs: 600 });
     await etcd.pause();
     const writeCode = codeOf(put(store, 'maybe'));
-    const read = codeOf(store.range(all));
-    expect([await writeCode, await read]).toEqual(['timeout', 'timeout']);
+    const read = codeOf(store.range({ key: bytes('maybe') }));
+    // A range needs the connection for pages, which cannot be opened now, so it is never sent.
+    const range = codeOf(store.range(all));
+    expect(await Promise.all([writeCode, read, range])).toEqual(['timeout', 'timeout', 'stopped']);
     etcd.resume();
     // After 'timeout', the write may or may not have been applied. Later writes are unaffected.
     await put(store, 'sure');
