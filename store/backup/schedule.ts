@@ -1,6 +1,6 @@
 // Saves a snapshot to a directory at a fixed interval, named by time and revision. Old files are
 // deleted only after a new one is complete, and a failed attempt is retried within a minute. After
-// a restart, the schedule continues from the newest file in the directory.
+// a restart, the schedule continues from the newest file in the directory, if that is the store's.
 import { existsSync, readdirSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/time/clock.js';
@@ -22,6 +22,8 @@ export interface SnapshotScheduleDeps {
   readonly snapshot: (signal: AbortSignal) => Promise<NodeSnapshot>;
   /** A store that nothing has written to gets no snapshot, which would count as a backup. */
   readonly isEmpty: () => boolean;
+  /** Returns false for a file from before a join or a recovery, which is no backup of this store. */
+  readonly isOwnSnapshot: (path: string) => boolean;
   /** If this is on the same file system as the snapshots, they leave space for it. */
   readonly dataDir?: string | undefined;
   /** The store's revision when the schedule starts. */
@@ -56,6 +58,8 @@ export class SnapshotScheduler {
   #requiredRevision = 0;
   /** The last snapshot's revision, or 0 if that is ahead of the store, and so of another history. */
   #savedRevision: number;
+  /** The first snapshot after a recovery deletes no file, because the operator may try another. */
+  #skipsPruning: boolean;
 
   constructor(schedule: SnapshotSchedule, deps: SnapshotScheduleDeps) {
     this.#schedule = schedule;
@@ -71,7 +75,9 @@ export class SnapshotScheduler {
     }
     const nowMs = deps.clock.now();
     // The age of a file with a date in the future is unknown.
-    const newest = listSnapshots(directory).findLast(({ timeMs }) => timeMs <= nowMs);
+    const found = listSnapshots(directory).findLast(({ timeMs }) => timeMs <= nowMs);
+    const newest = found && deps.isOwnSnapshot(join(directory, found.name)) ? found : undefined;
+    this.#skipsPruning = newest !== found;
     this.#savedRevision = newest && newest.revision <= deps.startRevision ? newest.revision : 0;
     this.#status = {
       intervalMs,
@@ -147,7 +153,8 @@ export class SnapshotScheduler {
         lastSizeBytes: sizeBytes,
       };
       this.#savedRevision = snapshot.revision;
-      this.#prune(name, snapshot.revision);
+      if (!this.#skipsPruning) this.#prune(name, snapshot.revision);
+      this.#skipsPruning = false;
       this.#scheduleNext(this.#isOutdated ? 0 : intervalMs);
     } catch (error) {
       if (signal.aborted) return;

@@ -2,6 +2,7 @@
 // with the leader's duties. Create one with openMember(). See docs/internals/architecture.md for its
 // durability guarantees.
 import assert from 'node:assert/strict';
+import { listsMember } from '../backup/lists-member.js';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { SnapshotScheduler } from '../backup/schedule.js';
 import type { SealKeys } from '../backup/sealed-keys.js';
@@ -298,7 +299,7 @@ export class Member implements MemberApi {
   }
 
   #openSnapshotSchedule(): void {
-    const { options, clock, machine } = this.#deps;
+    const { options, clock, machine, replica } = this.#deps;
     const { snapshots, onSnapshotFailed } = options;
     if (!snapshots || this.#closed) return;
     this.#snapshots = new SnapshotScheduler(snapshots, {
@@ -307,6 +308,7 @@ export class Member implements MemberApi {
       startRevision: machine.revision,
       snapshot: (signal) => this.#maintenance.confirmedSnapshot(signal),
       isEmpty: () => machine.revision <= 1,
+      isOwnSnapshot: (path) => listsMember(path, replica.identity.memberId),
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),
     });
   }

@@ -38,7 +38,11 @@ async function takeSnapshot(signal): Promise<NodeSnapshot> {
   return writeBackup(backend.view(), { signal });
 }
 
-function schedule(retention = 2, isEmpty = () => false): SnapshotScheduler {
+function schedule(
+  retention = 2,
+  isEmpty = () => false,
+  isOwnSnapshot = () => true,
+): SnapshotScheduler {
   const scheduler = new SnapshotScheduler(
     { intervalMs: 10 * minuteMs, directory: snapshots, retention },
     {
@@ -46,6 +50,7 @@ function schedule(retention = 2, isEmpty = () => false): SnapshotScheduler {
       startRevision: revision,
       snapshot: takeSnapshot,
       isEmpty,
+      isOwnSnapshot,
       onFailed: (error) => failures.push(error),
     },
   );
@@ -144,6 +149,19 @@ describe('scheduled snapshots', () => {
       'snapshot-20261122T101500.250Z-r2.db',
       'snapshot-20261122T102500.250Z-r3.db',
     ]);
+  });
+
+  it('start at once beside the files of an earlier cluster, and delete those only later', async () => {
+    const first = schedule(1);
+    await advance(first, 0);
+    await first.stop();
+    const second = schedule(1, undefined, () => false);
+    expect(second.status().lastSuccessMs).toBeUndefined();
+    await advance(second, 0);
+    expect(files()).toHaveLength(2);
+    await advance(second, 10);
+    await second.stop();
+    expect(files()).toEqual(['snapshot-20261122T102500.250Z-r4.db']);
   });
 
   /** Restarts the schedule at another time, and returns the revisions of the files afterwards. */

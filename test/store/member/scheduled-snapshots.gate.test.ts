@@ -30,3 +30,29 @@ it('a member without a quorum takes no scheduled snapshot, and keeps the confirm
   expect(readdirSync(directory)).toEqual(files);
   expect(files.filter((name) => name.endsWith('.db'))).toHaveLength(1);
 });
+
+it("a member's schedule continues from its own last snapshot, but not from another cluster's", async () => {
+  const nodes = new TestNodes();
+  onTestFinished(() => nodes.close());
+  const options = {
+    snapshots: { directory: join(nodes.root, 'snapshots'), intervalMs: 1e7, retention: 1 },
+  };
+  const lastRevisionOf = (member) =>
+    JSON.stringify(
+      member.metrics().find(({ name }) => name === 'frontdesk_snapshot_last_revision'),
+    );
+  await nodes.bootstrap('a');
+  await nodes.stop('a');
+  const a = await nodes.start('a', options);
+  const none = lastRevisionOf(a);
+  const put = { type: 'put', key: Buffer.from('key'), value: Buffer.from('value') };
+  await a.store.txn({ compare: [], success: [put], failure: [] });
+  a.snapshotSchedule.start();
+  await until(() => lastRevisionOf(a) !== none);
+  const saved = lastRevisionOf(a);
+  await nodes.stop('a');
+  expect(lastRevisionOf(await nodes.start('a', options))).toBe(saved);
+  await nodes.bootstrap('b');
+  await nodes.stop('b');
+  expect(lastRevisionOf(await nodes.start('b', options))).toBe(none);
+});
