@@ -1,9 +1,11 @@
 // `frontdesk snapshot`. Its subcommands save, status and restore are compatible with the flags, output
 // and files of etcdctl and etcdutl, and `key` creates the cluster's recovery key.
+import fs from 'node:fs';
 import { UsageError } from '../../cluster/flags/config.js';
 import { requireFlag, parseArguments } from '../../runtime/options/flag-parser.js';
 import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
 import { restoreBackup, statusOfBackup } from '../../store/index.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
 import { printable } from '../../runtime/text/sanitize.js';
 import { flagsBySubcommand, type RestoreFlags } from './snapshot-flags.js';
 import { saveSnapshotFile } from './snapshot-save.js';
@@ -44,11 +46,23 @@ async function createKey(argv: readonly string[]): Promise<void> {
   const client = new StoreClient(flags.kubeconfig);
   const outcome = await client.setRecoveryKey(key.publicKey, flags.force === true);
   if (outcome.result !== 'done') throw new Error(`cannot set a recovery key: ${outcome.reason}`);
+  makeOutputFilePrivate();
   process.stdout.write(`${formatRecoveryKey(key)}\n`);
   process.stderr.write(
     `From now on, snapshots carry the server's keys, sealed to the recovery key ${key.id}.\n` +
       'It cannot be shown again. Keep it apart from the servers and their snapshots.\n',
   );
+}
+
+/** A shell creates the target of a redirection with its umask, which usually lets all users read it. */
+function makeOutputFilePrivate(): void {
+  const { fd } = process.stdout;
+  try {
+    if (fs.fstatSync(fd).isFile()) fs.fchmodSync(fd, 0o600);
+  } catch (error) {
+    // The cluster already uses the key, so it must still be printed.
+    process.stderr.write(`warning: cannot make the key's file private: ${errorMessage(error)}\n`);
+  }
 }
 
 async function status(argv: readonly string[]): Promise<void> {

@@ -1,4 +1,5 @@
 // Runs client commands in the test's process, which is much faster than starting one per command.
+import fs from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -22,6 +23,8 @@ export async function runCli(args: readonly string[]) {
   );
   // The program's handler for a broken pipe would outlive the command and exit this process.
   spies.push(jest.spyOn(process.stdout, 'on').mockReturnThis());
+  // `snapshot key` would change the mode of the test run's own log.
+  spies.push(jest.spyOn(fs, 'fchmodSync').mockReturnValue());
   const { noDeprecation } = process;
   try {
     result.code = await program(args);
