@@ -109,7 +109,7 @@ function snapshotConfig(values: StoreValues): SnapshotConfig | undefined {
   const intervalMs = values['snapshot-interval'];
   if (intervalMs === 0) {
     if (values['snapshot-dir'] === undefined) return undefined;
-    throw new UsageError('--snapshot-dir requires --snapshot-interval');
+    throw new UsageError('--snapshot-dir requires --snapshot-interval above 0s');
   }
   if (intervalMs !== undefined && intervalMs < minSnapshotIntervalMs)
     throw new UsageError('--snapshot-interval must be at least one second');

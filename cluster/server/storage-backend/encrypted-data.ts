@@ -122,5 +122,6 @@ function refuseAnyEncrypted(kvs: readonly KeyValue[]): void {
 const createRefusal = (key: string): BootstrapError =>
   new BootstrapError(
     `the store has encrypted objects that this server cannot read, such as ${key}. Start this server with the --encryption-provider-config that has their key. ` +
+      'After frontdesk recover --recovery-key, that is the file that it wrote. ' +
       'If there is none, see "An encryption key is lost" in docs/guides/troubleshoot.md',
   );
