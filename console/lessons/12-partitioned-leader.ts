@@ -17,7 +17,7 @@ const isOldLeaderCutOff = condition(
         cluster.wasLeader(name) &&
         name !== cluster.leader.name,
     ),
-  'No new leader has replaced one that is cut off.',
+  'The old leader must be cut off, and another member must lead.',
 );
 
 /** Only the member that is cut off, if there is one, has the old color. */

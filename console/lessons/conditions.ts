@@ -21,7 +21,8 @@ export const hasFaults =
   (...faults: readonly ClusterFault[]): Condition =>
   (cluster) => {
     const [needed, actual] = [describeFaults(faults), describeFaults(cluster.faults)];
-    return needed === actual ? [] : [`The cluster has ${actual}, but this step needs ${needed}.`];
+    const goal = faults.length === 0 ? 'a healthy cluster' : needed;
+    return needed === actual ? [] : [`The cluster has ${actual}, but this step needs ${goal}.`];
   };
 
 /** The properties of an object that a step relies on. Omitted ones match anything. */

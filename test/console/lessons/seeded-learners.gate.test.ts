@@ -41,7 +41,7 @@ it.each([
     number: 12,
     commands: [2, 4],
     explained: [],
-    differences: ['The cluster has a cut-off member, but this step needs no fault.'],
+    differences: ['The cluster has a cut-off member, but this step needs a healthy cluster.'],
   },
   {
     title: "the scheduler's write does not complete the update of a Pod",
