@@ -134,6 +134,12 @@ async function checkRecovery(
     onWarning(
       `${from} has no write in common with the data that it replaces, so it may be from another cluster`,
     );
+  // The directory's key is not kept, because the recovery may be meant to undo an attacker's writes.
+  const ownRecoveryKey = replaced?.values.recoveryKey;
+  if (ownRecoveryKey !== undefined && ownRecoveryKey !== source.values.recoveryKey)
+    onWarning(
+      `${from} does not have the recovery key that ${dataDir} uses, so later snapshots are not sealed to it. After the start, run frontdesk snapshot key --force`,
+    );
   if (isForced) {
     if (isForeign) onWarning(foreign);
     return;

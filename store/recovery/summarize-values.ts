@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import type { BucketEntry } from '../backend/backend.js';
 import { keyToString } from '../backend/sorted-map.js';
 import type { KeyValue } from '../kv.js';
+import { recoveryKeyRecordKey } from '../recovery-key-guard.js';
 import { decodeKeyValue } from '../state/codec.js';
 import { parseRevisionKey } from '../state/mvcc/revision.js';
 
@@ -23,6 +24,8 @@ export interface ValueSummary {
   readonly serverKeys: ReadonlySet<string>;
   /** The keys that the current values need. A recovery compacts all earlier values. */
   readonly encryptionKeys: ReadonlySet<string>;
+  /** The public half of the current recovery key. */
+  readonly recoveryKey: string | undefined;
   /** Hashes of the oldest writes, with their revisions. */
   readonly oldestWrites: ReadonlySet<string>;
 }
@@ -35,6 +38,7 @@ export function summarizeValues(
   describeValue: (kv: KeyValue) => ValueFacts,
 ): ValueSummary {
   let clusterUid: ValueSummary['clusterUid'];
+  let recoveryKey: string | undefined;
   const serverKeys = new Set<string>();
   const oldestWrites = new Set<string>();
   const encryptionKeyByName = new Map<string, string>();
@@ -42,8 +46,11 @@ export function summarizeValues(
     const kv = decodeKeyValue(entry.value);
     const name = keyToString(kv.key);
     encryptionKeyByName.delete(name);
+    const { tombstone } = parseRevisionKey(entry.key);
+    if (recoveryKeyRecordKey.equals(kv.key))
+      recoveryKey = tombstone ? undefined : keyToString(kv.value);
     // A revision bump writes an entry without a key.
-    if (name === '' || parseRevisionKey(entry.key).tombstone) continue;
+    if (name === '' || tombstone) continue;
     const facts = describeValue(kv);
     if (facts.clusterUid !== undefined) clusterUid ??= { key: name, uid: facts.clusterUid };
     if (facts.serverKey !== undefined) serverKeys.add(facts.serverKey);
@@ -52,7 +59,7 @@ export function summarizeValues(
       oldestWrites.add(createHash('sha256').update(entry.value).digest('base64'));
   }
   const encryptionKeys = new Set(encryptionKeyByName.values());
-  return { clusterUid, serverKeys, encryptionKeys, oldestWrites };
+  return { clusterUid, serverKeys, encryptionKeys, recoveryKey, oldestWrites };
 }
 
 export type Origin = 'same-cluster' | 'another-cluster' | 'unknown';

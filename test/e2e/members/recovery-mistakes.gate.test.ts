@@ -108,8 +108,9 @@ it.each([
 it.each([
   ['own.db', 'windows.key', 'no', 'own', /^$/],
   ['own-later.db', 'own-both.key', 'no', 'own', /^$/],
-  ['own.db', 'own.key', 'rotated', 'own', /^$/],
-  ['own.db', 'no key', 'own', 'own', /^$/],
+  ['own.db', 'own.key', 'rotated', 'own', /^warning: .* run frontdesk snapshot key --force\n$/],
+  ['own-unsealed.db', 'no key', 'own', 'own', /^warning: .* snapshot key --force\n$/],
+  ['own-later.db', 'no key', 'own', 'own', /^$/],
   ['own.db', 'own.key', 'new CA', 'foreign', /has another CA/],
   ['own-unsealed.db', 'no key', 'no', 'none', /has no pki\/ca.key.*\n.*encryption key aesgcm:own/],
 ])('%s with %s on %s data is recovered', async (from, key, directory, caOwner, warnings) => {
