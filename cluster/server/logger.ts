@@ -58,6 +58,7 @@ export const logMessages = {
   'issuer cannot be reached': 'warn',
   'etcd client request failed': 'error',
   'scheduled snapshot failed': 'error',
+  'the store starts empty beside snapshots with data': 'warn',
   'failed to export trace spans': 'warn',
   'this member was removed from its cluster': 'warn',
   'store quota is near': 'warn',

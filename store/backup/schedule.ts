@@ -28,6 +28,8 @@ export interface SnapshotScheduleDeps {
   readonly dataDir?: string | undefined;
   /** The store's revision when the schedule starts. */
   readonly startRevision: number;
+  /** Called if the store is empty at the start, with the newest file that has data. */
+  readonly onDataLost?: (path: string) => void;
   readonly onFailed?: (error: unknown) => void;
 }
 
@@ -68,6 +70,8 @@ export class SnapshotScheduler {
     this.#unmarked = listSnapshots(directory).filter(
       ({ revision }) => revision > deps.startRevision,
     );
+    const ahead = this.#unmarked.at(-1);
+    if (ahead && deps.isEmpty()) deps.onDataLost?.(join(directory, ahead.name));
     try {
       this.#markToKeep();
     } catch (error) {

@@ -309,6 +309,10 @@ export class Member implements MemberApi {
       snapshot: (signal) => this.#maintenance.confirmedSnapshot(signal),
       isEmpty: () => machine.revision <= 1,
       isOwnSnapshot: (path) => listsMember(path, replica.identity.memberId),
+      onDataLost: (path) =>
+        options.onNotice?.('the store starts empty beside snapshots with data', {
+          advice: `To restore the data, stop the server and run frontdesk recover --from=${path}`,
+        }),
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),
     });
   }

@@ -31,6 +31,7 @@ type MemberNotice =
   | 'waiting for the server of --join'
   | 'this member could not return through --join if it lost its disk'
   | '--join has no effect: this server is a cluster of its own'
+  | 'the store starts empty beside snapshots with data'
   | '--force-new-cluster found no data, so the store starts empty';
 
 export interface MemberOptions {

@@ -54,5 +54,8 @@ it("a member's schedule continues from its own last snapshot, but not from anoth
   expect(lastRevisionOf(await nodes.start('a', options))).toBe(saved);
   await nodes.bootstrap('b');
   await nodes.stop('b');
-  expect(lastRevisionOf(await nodes.start('b', options))).toBe(none);
+  const notices = [];
+  const onNotice = (_message, { advice }) => notices.push(advice);
+  expect(lastRevisionOf(await nodes.start('b', { ...options, onNotice }))).toBe(none);
+  expect(notices).toContainEqual(expect.stringMatching(/recover --from=.*snapshot-.*\.db$/));
 });
