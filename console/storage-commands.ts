@@ -14,8 +14,7 @@ const probeTimeoutMs = 3000;
 
 const tasks: Readonly<Record<StorageAction, StorageTask>> = {
   space: { type: 'measure' },
-  // An alarm from an earlier limit can outlast `heal` by a moment, and would then stay.
-  'limit-space': { type: 'disarm-alarm' },
+  'limit-space': { type: 'measure' },
   defrag: { type: 'defragment' },
   disarm: { type: 'disarm-alarm' },
   'start-encryption': { type: 'encryption', config: formatEncryptionConfig({ encrypts: true }) },
@@ -68,6 +67,9 @@ export class StorageCommands {
         `${action} would replace your keys: start frontdesk learn without FRONTDESK_ENCRYPTION_PROVIDER_CONFIG`,
       );
     if (action === 'limit-space') {
+      // An alarm from an earlier limit can outlast `heal` by a moment, and would then stay. It ends
+      // first, because a lesson says that the alarm is still active after a defragmentation.
+      await this.#runOnAll({ type: 'disarm-alarm' });
       // Free space in the files would take an unknown number of writes to fill.
       const files = await this.#runOnAll({ type: 'defragment' });
       commands.setQuota(Math.max(...files.map(({ fileBytes }) => fileBytes)) + spareBytes);

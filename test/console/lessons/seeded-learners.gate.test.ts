@@ -70,6 +70,15 @@ it.each([
     ],
   },
   {
+    title: 'an alarm that a new limit has ended is not called active',
+    number: 15,
+    commands: [1, 2, 3, 4, 5, 6, 1],
+    explained: [1, 2, 3, 4, 5, 6],
+    differences: [
+      'The cluster has a lowered quota, but this step needs a lowered quota and a space alarm.',
+    ],
+  },
+  {
     title: 'a restore with etcdutl counts',
     number: 13,
     commands: [1, 2, 3, 'etcdutl snapshot restore backup.db --data-dir restored'],
