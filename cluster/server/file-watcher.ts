@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.js';
-import type { CertificateSource } from './certs/expiration-metric.js';
+import type { CertificateSource } from './certs/certificate-source.js';
 import type { Log } from './logger.js';
 
 const pollIntervalMs = 5_000;

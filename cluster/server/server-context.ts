@@ -15,7 +15,7 @@ import type { Encryption } from './storage-backend/encryption.js';
 import type { MemberSharedSettings } from './storage-backend/shared-settings.js';
 import type { OpenStore } from './storage-backend/types.js';
 import type { MutableCredentials } from './certs/credential-files.js';
-import type { CertificateSource } from './certs/expiration-metric.js';
+import type { CertificateSource } from './certs/certificate-source.js';
 import type { ServerJoinTarget } from './certs/join-credentials.js';
 import type { Memory } from '../../runtime/memory/memory.js';
 

@@ -38,7 +38,7 @@ import { serveApi, type ServedApi } from './serving/serve-api.js';
 import { prepareForTests, readTestRules } from './serving/test-controls.js';
 import { ShutdownStack } from './shutdown-stack.js';
 import { hintAtSimulation } from './simulation-hint.js';
-import { writeAtStart } from './storage-backend/defer-while-alarmed.js';
+import { writeAtStart } from './storage-backend/write-at-start.js';
 import { openEncryption, type Encryption } from './storage-backend/encryption.js';
 import type { KeyAgreement } from './storage-backend/key-agreement.js';
 import { openStore } from './storage-backend/open-store.js';

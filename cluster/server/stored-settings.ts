@@ -14,7 +14,7 @@ import { BootstrapError, StoreError, type KeyValueStore } from '../../store/inde
 import type { Config } from '../flags/config.js';
 import type { RenewablePki } from './certs/rotation.js';
 import type { ServerContext } from './server-context.js';
-import { writeAtStart } from './storage-backend/defer-while-alarmed.js';
+import { writeAtStart } from './storage-backend/write-at-start.js';
 import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
 
 export interface StoredCluster {

@@ -3,16 +3,7 @@ import { parsePemCertificates } from '../../../apiserver/auth/authentication/cer
 import type { Pki } from '../../../apiserver/pki/pki.js';
 import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.js';
 import type { ServerContext } from '../server-context.js';
-
-type Pem = string | Uint8Array;
-
-/** Returns the certificate and the CA bundle that each kind of connection uses now, by its name. */
-export type CertificateSource = () => Readonly<Record<string, CertificatesInUse>>;
-
-export interface CertificatesInUse {
-  readonly certificate?: Pem | undefined;
-  readonly ca?: Pem | undefined;
-}
+import type { CertificateSource, Pem } from './certificate-source.js';
 
 export function certificateExpirationMetric(
   {

@@ -2,7 +2,7 @@
 import { endpointFromKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
 import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.js';
 import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
-import type { CertificatesInUse } from './expiration-metric.js';
+import type { CertificatesInUse } from './certificate-source.js';
 
 interface WebhookKubeconfig {
   readonly flag: string;

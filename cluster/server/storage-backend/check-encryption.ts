@@ -4,7 +4,7 @@ import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import type { Config } from '../../flags/config.js';
 import type { ServerContext } from '../server-context.js';
 import type { StoredCluster } from '../stored-settings.js';
-import { writeAtStart } from './defer-while-alarmed.js';
+import { writeAtStart } from './write-at-start.js';
 import { markEncryption, refuseEncryptedData, refuseRemovedKey } from './encrypted-data.js';
 import { KeyAgreement } from './key-agreement.js';
 import { retryUntilStoreAvailable } from './read-retry-store.js';

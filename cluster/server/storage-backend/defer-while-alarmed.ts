@@ -4,20 +4,8 @@ import { isStoreFull } from '../../../apiserver/storage/store-errors.js';
 import { sleep, type Clock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../../store/index.js';
 import type { Log } from '../logger.js';
-import type { ServerContext } from '../server-context.js';
-import { retryUntilStoreAvailable } from './read-retry-store.js';
 
 const retryMs = 5_000;
-
-/** Runs a step of the start that writes. It waits for a quorum, but not for the end of an alarm. */
-export function writeAtStart(
-  { clock, log, lifetime, starting }: ServerContext,
-  task: string,
-  write: () => Promise<void>,
-): Promise<void> {
-  const deferDeps = { clock, log, signal: lifetime.signal };
-  return retryUntilStoreAvailable(() => deferWhileAlarmed(task, write, deferDeps), clock, starting);
-}
 
 /** Runs an idempotent write. If an alarm rejects it, this resolves and retries in the background. */
 export async function deferWhileAlarmed(
