@@ -4,7 +4,10 @@ import { compareKeys, type KeySummary } from '../../../apiserver/encryption/key-
 import type { PublishedSettings, SettingDifference, SharedSettings } from '../../../store/index.js';
 import type { Config } from '../../flags/config.js';
 import { flagClasses } from '../../flags/flag-classes.js';
-import type { Encryption } from './encryption.js';
+
+interface EncryptionKeys {
+  readonly summarize: () => KeySummary;
+}
 
 const encryptionFlag = 'encryption-provider-config';
 const keyRecordSetting = 'stores-key-record';
@@ -12,10 +15,10 @@ const mustAgree: readonly string[] = flagClasses.mustAgree;
 
 export class MemberSharedSettings implements SharedSettings {
   readonly #config: Config;
-  readonly #encryption: Encryption | undefined;
+  readonly #encryption: EncryptionKeys | undefined;
   #layout: Config['storageLayout'] | undefined;
 
-  constructor(config: Config, encryption: Encryption | undefined) {
+  constructor(config: Config, encryption: EncryptionKeys | undefined) {
     this.#config = config;
     this.#encryption = encryption;
     // With the default, a joining member takes whichever layout the cluster has.
