@@ -68,7 +68,11 @@ async function startWithoutWal(deps: StartDeps): Promise<StartedReplica> {
     if (decision.type === 'join') return { replica: await join(deps, decision.status), target };
     if (decision.type !== 'wait') throw new Error(`cannot ${decision.type} without a WAL`);
     const { reason } = decision;
-    if (reason !== lastReason) options.onNotice?.('waiting for the server of --join', { reason });
+    if (reason !== lastReason && !options.signal?.aborted)
+      options.onNotice?.('waiting for the server of --join', {
+        reason,
+        advice: 'if that server is lost, use a token or kubeconfig of any running member',
+      });
     lastReason = reason;
     await sleep(clock, retryMs, options.signal);
   }

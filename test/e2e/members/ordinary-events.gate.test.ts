@@ -127,7 +127,8 @@ describe('a server that is alone', () => {
     const b = await cluster.define('b');
     b.launch();
     await until(
-      () => /waiting for the server of --join.*connection refused/.test(b.output),
+      () =>
+        /waiting for the server of --join.*connection refused.*any running member/.test(b.output),
       30_000,
     );
     await a.start();
