@@ -32,21 +32,23 @@ export const withdrawalMarkerOf = (root: string, key: string): string =>
 export async function withdrawReplaced(record: PublishedKeyRecord): Promise<void> {
   const { store, root, key: currentKey } = record;
   const withdrawnFile = `${record.keyType}.withdrawn`;
-  const isNotCurrent = (key: string): boolean => key !== currentKey;
+  // The keys under another --etcd-prefix belong to another cluster, where they are still current.
+  const isOfThisCluster = (key: string): boolean => key.startsWith(`${root}/.`);
+  const isReplaced = (key: string): boolean => isOfThisCluster(key) && key !== currentKey;
   const withdrawn = await readRecord(record, withdrawnFile);
-  for (const key of withdrawn.filter(isNotCurrent)) {
+  for (const key of withdrawn.filter(isReplaced)) {
     const marker = encodeKey(withdrawalMarkerOf(root, key));
     const { count } = await store.range({ key: marker, countOnly: true });
     if (count === 0) await withdraw(record, key);
   }
 
   const earlier = await readRecord(record);
-  if (earlier.at(-1) === currentKey) return;
-  const replaced = earlier.filter(isNotCurrent);
+  if (earlier.findLast(isOfThisCluster) === currentKey) return;
+  const replaced = earlier.filter(isReplaced);
   for (const key of replaced) await withdraw(record, key);
   if (replaced.length > 0)
     await writeRecord(record, [...new Set([...withdrawn, ...replaced])], withdrawnFile);
-  await writeRecord(record, [currentKey]);
+  await writeRecord(record, [...earlier.filter((key) => !isOfThisCluster(key)), currentKey]);
 }
 
 async function withdraw(record: PublishedKeyRecord, key: string): Promise<void> {
@@ -73,7 +75,10 @@ export async function recordRotation(record: PublishedKeyRecord): Promise<void> 
 /** The records are outside pki/, because operators delete that directory to get new keys. */
 const recordDirectory = ({ dataDir }: PublishedKeyRecord): string => join(dataDir, 'published');
 
-/** A file has one storage key per line. In the file of published keys, the last one is current. */
+/**
+ * A file has one storage key per line. In the file of published keys, the last one under each prefix
+ * is current.
+ */
 async function readRecord(
   record: PublishedKeyRecord,
   file = record.keyType,

@@ -116,6 +116,22 @@ describe('servers that share a store', () => {
     expect(known).toEqual([other.certificate, next.certificate]);
   });
 
+  it('withdraw nothing under one prefix when they start with another', async () => {
+    const shared = store();
+    const [own, next, other] = ['own', 'next', 'other'].map((name) => createTestCa(name));
+    const dataDir = join(tempDir, 'mistyped');
+    const startAndStop = async (ca, root) => {
+      const end = new AbortController();
+      const known = await share(shared, ca, undefined, root, { dataDir, signal: end.signal });
+      end.abort();
+      return known;
+    };
+    await startAndStop(own, '/registry');
+    await startAndStop(own, '/other');
+    expect(await share(shared, other)).toEqual([other.certificate, own.certificate]);
+    expect(await startAndStop(next, '/registry')).toEqual([next.certificate, other.certificate]);
+  });
+
   it('withdraw a replaced CA again after a restore has brought it back, and only then', async () => {
     const [shared, restored] = [store(), store()];
     const [stolen, next] = [createTestCa('stolen'), createTestCa('next')];
