@@ -202,11 +202,12 @@ export class ClusterMonitor implements TransportObserver {
 
   /** A member that is starting serves no API, so its log must show which survivor has the most data. */
   #adviseRecovery(): void {
-    if (this.#hasMoved()) this.#adviseAfterMove();
     const reason =
       `no quorum, at revision ${this.#deps.replica.machine.revision}. If most members are lost for good, ` +
       'stop the rest, and run frontdesk recover --data-dir=DIR on the one with the highest revision';
     this.#deps.onEvent({ type: 'not-ready', reason });
+    // This advice needs no recovery, so it is the last line that an operator sees.
+    if (this.#hasMoved()) this.#adviseAfterMove();
   }
 
   #hasMoved(): boolean {
