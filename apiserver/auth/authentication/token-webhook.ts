@@ -53,6 +53,8 @@ export interface TokenWebhookOptions {
   readonly cacheTtlMs: number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** Called with the cause of a failed review, because the client sees only a 401. */
+  readonly onError?: (reason: string) => void;
 }
 
 /** A token and the requested audiences. */
@@ -109,7 +111,10 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
       else this.#failureCache.add(id, result, cacheTtlMs);
       return result;
     } catch (error) {
-      return { type: 'refused', message: errorMessage(error) };
+      const message = errorMessage(error);
+      // An error response can quote the request.
+      this.#options.onError?.(message.replaceAll(request[0], '<token>'));
+      return { type: 'refused', message };
     } finally {
       this.#inFlight.delete(id);
     }

@@ -88,6 +88,9 @@ async function openWebhook(
     cacheTtlMs,
     clock,
     signal,
+    onError: (why) => {
+      deps.log('token webhook failed', { why });
+    },
   });
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 
-function open(respond) {
+function open(respond, onError) {
   const reviews = [];
   async function call(_endpoint, body) {
     const review = JSON.parse(body);
@@ -18,6 +18,7 @@ function open(respond) {
     cacheTtlMs: 1000,
     clock: new SteppedClock(),
     signal: new AbortController().signal,
+    onError,
   });
   return { reviews, authenticate: (token, sender) => webhook.authenticate(token, ['api'], sender) };
 }
@@ -26,6 +27,15 @@ const accepted = { status: { authenticated: true, user: { username: 'jane', ...i
 const refusal = (text) => ({ type: 'refused', message: expect.stringContaining(text) });
 
 describe('WebhookTokenAuthenticator', () => {
+  it('reports the cause of a failed call, without the token', async () => {
+    const reasons = [];
+    const fail = (token) => {
+      throw new Error(`cannot review ${token}`);
+    };
+    await open(fail, (reason) => reasons.push(reason)).authenticate('made-up-token');
+    expect(reasons).toEqual([expect.stringContaining('cannot review <token>')]);
+  });
+
   it.each([
     [accepted, { type: 'user', user: { name: 'jane', ...identity }, audiences: ['api'] }, 1],
     [{}, undefined, 1],
