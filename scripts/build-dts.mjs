@@ -42,7 +42,7 @@ async function buildDeclarations() {
       noResolve: true,
       declaration: true,
       emitDeclarationOnly: true,
-      target: ts.ScriptTarget.ES2023,
+      target: ts.ScriptTarget.ESNext,
       module: ts.ModuleKind.NodeNext,
       lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
       types: [],

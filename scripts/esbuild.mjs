@@ -13,7 +13,7 @@ import { readManifest, root } from './project.mjs';
  */
 export const nodeOptions = {
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   external: Object.keys(readManifest('.').dependencies ?? {}),
   // Only ES modules can be tree-shaken, so they are preferred where a package has both formats.
   mainFields: ['module', 'main'],

@@ -40,7 +40,7 @@ async function transpile(entryPoints) {
     outdir: 'dist',
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     tsconfig: 'tsconfig.json',
     sourcemap: true,
     sourcesContent: false,

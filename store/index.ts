@@ -20,8 +20,6 @@ export {
   replaceMemberDir,
   withDataDirLock,
 } from './replace-member-dir.js';
-export { BackupDamagedError, BackupRejectedError } from './backup/errors.js';
-export type { RestoreResult, RestoreOptions } from './backup/restore.js';
 export type { RecoverResult, RecoveryPlan, RecoverySource } from './recovery/recover.js';
 export type { ValueFacts } from './recovery/summarize-values.js';
 export type { SealedKeys } from './backup/sealed-keys.js';
@@ -30,7 +28,6 @@ export * from './backup/schedule.js';
 export type { BackupStatus } from './backup/status.js';
 export { quotaCost, resolveQuotaBytes } from './state/quota.js';
 export { onlyUpdates } from './state/only-updates.js';
-export type { ResetKeyValue } from './state/command.js';
 export type { AutoCompactionPolicy } from './member/leader/auto-compaction.js';
 export type { EtcdClientOptions, EtcdClientTls } from './etcd-client/connect.js';
 export type { EtcdApiOptions, EtcdServer } from './etcd-api.js';
@@ -44,7 +41,6 @@ export { isPeerUrl } from './member/peer-urls.js';
 export * from './lazy-imports.js';
 export type { PeersTls, PeerTls } from './consensus/peers/peers.js';
 export type { Transport } from './consensus/transport.js';
-export { WalCorruptionError } from './consensus/wal/frame.js';
 export {
   isStaleSnapshotWarning,
   olderReleaseAdvice,

@@ -23,7 +23,6 @@ export type { ResourceStorage } from './resource-storage.js';
 export type { StorageProvider } from './storage-provider.js';
 export type {
   Mutation,
-  ObjectLocation,
   Outcome,
   StoredObject,
   WriteOptions,

@@ -2,6 +2,7 @@
 // bundle is loaded, and does without node:http, so that it costs little more than Node.js's start.
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import type { ServerHttp2Stream } from 'node:http2';
 import { connect, createServer, type Socket } from 'node:net';
 import { resolve } from 'node:path';
 import {
@@ -175,7 +176,7 @@ function httpResponse(status: string, body: object): string {
 async function refuseGrpcCalls(socket: Socket, firstBytes: Buffer): Promise<void> {
   socket.unshift(firstBytes);
   const server = (await import('node:http2')).createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined).resume();
     const status = { 'grpc-status': failedPrecondition, 'grpc-message': claimedMessage };
     stream.respond({ 'content-type': 'application/grpc', ...status }, { endStream: true });

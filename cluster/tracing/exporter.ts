@@ -3,7 +3,6 @@
 // propagation follow kube-apiserver.
 import { credentials } from '@grpc/grpc-js';
 import {
-  createTraceState,
   ROOT_CONTEXT,
   SpanKind,
   SpanStatusCode,
@@ -13,8 +12,14 @@ import {
   type SpanContext,
   type Tracer,
 } from '@opentelemetry/api';
+import { TraceState } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
-import { detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
+import {
+  detectResources,
+  resourceAttributesEnvDetector,
+  serviceNameEnvDetector,
+  resourceFromAttributes,
+} from '@opentelemetry/resources';
 import { BatchSpanProcessor, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace';
 import { RequestSpanCollector, type RequestTrace } from '../../console/request-spans.js';
 import { Recorder, type RecorderSource } from '../../console/recorder.js';
@@ -50,8 +55,9 @@ export function exportSpans({
     url: endpoint.startsWith('unix:') ? endpoint : `http://${endpoint}`,
     credentials: credentials.createInsecure(),
   });
+  const detectors = [resourceAttributesEnvDetector, serviceNameEnvDetector];
   const provider = new TracerProvider({
-    resource: detectResources({ detectors: [envDetector] }).merge(
+    resource: detectResources({ detectors }).merge(
       resourceFromAttributes({
         'service.name': 'apiserver',
         'service.instance.id': recorderSource.name,
@@ -150,7 +156,7 @@ function clientSpanContext({ trace: client }: RequestTrace): SpanContext | undef
     spanId,
     isRemote: true,
     traceFlags: isSampled ? TraceFlags.SAMPLED : TraceFlags.NONE,
-    ...(state !== '' && { traceState: createTraceState(state) }),
+    ...(state !== '' && { traceState: new TraceState(state) }),
   };
 }
 

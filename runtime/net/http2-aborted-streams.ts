@@ -15,7 +15,7 @@ export function ignoreAbortedStreams(server: Http2Server): Http2Server {
     stream.on('error', () => undefined);
     if (stream.destroyed || stream.closed) return;
     destroyOnReset(stream);
-    for (const listener of listeners) listener.call(server, stream, ...more);
+    for (const listener of listeners) Reflect.apply(listener, server, [stream, ...more]);
   });
   return server;
 }

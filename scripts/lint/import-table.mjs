@@ -40,6 +40,7 @@ export const packageImporters = {
     'cluster/tracing/exporter',
   ],
   '@opentelemetry/api': ['cluster/tracing/exporter'],
+  '@opentelemetry/core': ['cluster/tracing/exporter'],
   '@opentelemetry/exporter-trace-otlp-grpc': ['cluster/tracing/exporter'],
   '@opentelemetry/resources': ['cluster/tracing/exporter'],
   '@opentelemetry/sdk-trace': ['cluster/tracing/exporter'],

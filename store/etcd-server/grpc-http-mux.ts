@@ -51,7 +51,7 @@ export function routeStreams(grpc: Server, options: RouteOptions): void {
   for (const server of http2ServersOf(grpc)) {
     const listeners = server.listeners('stream');
     server.removeAllListeners('stream');
-    server.on('stream', (stream, headers, ...more: unknown[]) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers, ...more) => {
       coalesceChunks(stream);
       gate.enter(stream, () => {
         if (!isGrpc(headers)) {

@@ -1,6 +1,6 @@
 // The client against a real kube-apiserver: broken connections, a restart, and flow control.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { connect, kinds, startInformer } from '../../client/index.js';
 import { onTestFinished } from '../support/cleanup.js';
 import { program } from '../support/program.js';
@@ -55,7 +55,7 @@ describeWithRealCluster('against kube-apiserver', () => {
     // The first four chunks are the handshakes of TLS and HTTP/2.
     const [early, late] = [fc.nat(4), fc.integer({ min: 5, max: 12 })];
     for (const fault of relayFaults) {
-      const moments = [early, late].flatMap((range) => fc.sample(range, 1));
+      const moments = (await fc.sample(fc.tuple(early, late), 1))[0];
       const plans = moments.map((afterChunks) => ({ fault, afterChunks }));
       relay.planFault = () => plans.shift();
       relay.breakAll(fault);

@@ -1,7 +1,7 @@
 // Property-based cases. The store and ModelStore must give the same results and errors, and the
 // same ranges and watches at every uncompacted revision.
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StoreError } from '../../store/index.js';
 import type { KeyRange, KeyValueStore, Op, RangeQuery, Txn, TxnResult } from '../../store/index.js';
 import { until } from '../support/until.js';
@@ -207,7 +207,7 @@ export function randomCases(
 
   it('matches the model on random histories', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(usableStep, { minLength: 1, maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(usableStep, { minLength: 1, maxLength: 40 }), async (steps) => {
         const [store, model] = [await open(), new ModelStore()];
         try {
           for (const each of steps) {
@@ -238,7 +238,7 @@ export function randomCases(
     });
     const moves = fc.array(fc.oneof(usableTxn, watched), { minLength: 1, maxLength: 40 });
     await fc.assert(
-      fc.asyncProperty(moves, async (list) => {
+      fc.property(moves, async (list) => {
         const [store, model] = [await open(), new ModelStore()];
         try {
           const expected = await watchWhile(model, list);

@@ -1,7 +1,7 @@
 // The ResourceStorage contract suite, which runs on every KeyValueStore implementation. Each case
 // has a key prefix of its own, so `open` may return stores that share their data.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
@@ -107,23 +107,24 @@ function readCases(): void {
   });
 }
 
+const step = fc.record({
+  name: fc.constantFrom('a', 'b'),
+  color: fc.constantFrom('red', 'blue', undefined),
+});
+const histories = [
+  [{ name: 'a', color: 'red' }, { name: 'a' }],
+  [
+    { name: 'a', color: 'red' },
+    { name: 'a', color: 'blue' },
+  ],
+  ...(await fc.sample(fc.array(step, { minLength: 4, maxLength: 8 }), {
+    numRuns: 6,
+    seed: Number(process.env.PROPERTY_SEED ?? 1),
+  })),
+];
+
 function compactionCases(): void {
   const isRed = (entry) => entry.labels.color === 'red';
-  const step = fc.record({
-    name: fc.constantFrom('a', 'b'),
-    color: fc.constantFrom('red', 'blue', undefined),
-  });
-  const histories = [
-    [{ name: 'a', color: 'red' }, { name: 'a' }],
-    [
-      { name: 'a', color: 'red' },
-      { name: 'a', color: 'blue' },
-    ],
-    ...fc.sample(fc.array(step, { minLength: 4, maxLength: 8 }), {
-      numRuns: 6,
-      seed: Number(process.env.PROPERTY_SEED ?? 1),
-    }),
-  ];
 
   /** Writes each step, where no color means a delete. Returns the changes with their revisions. */
   async function write(steps) {

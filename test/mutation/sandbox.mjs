@@ -39,7 +39,7 @@ export function createSandbox(files, ids, switchCount) {
     else if (name !== '.git') symlinkSync(fromRoot(name), copy);
   }
   for (const { name, content } of files) {
-    const options = { loader: 'ts', format: 'esm', target: 'node20' };
+    const options = { loader: 'ts', format: 'esm', target: 'node26' };
     const { code } = transformSync(connectSwitches(content, ids), options);
     writeFileSync(join(sandbox, 'dist', name.replace(/ts$/, 'js')), code);
   }

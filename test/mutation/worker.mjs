@@ -2,7 +2,7 @@
 // its modules between requests. test-process.mjs defines the messages.
 import childProcess from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fromRoot, root } from '../../scripts/project.mjs';
 import runFile from '../support/jest/native-runner.mjs';
 import { readCostMs, readDelayMs, startWatchdog } from './watchdog.mjs';

@@ -140,13 +140,11 @@ function createRewrite(
     context.constants.has(value) ? value : (assigned.get(value) ?? value);
   return (text) => {
     const withStableNames = replaceNamesAndUids(text);
-    return (
-      replaceTimes(withStableNames, masks.time, context)
-        .replace(versionPattern, describeVersion)
-        .replace(assignablePattern, maskAddressNodeOrZone)
-        // The ServiceAccount admission plugin gives each Pod a volume with such a name.
-        .replace(/\bkube-api-access-\w{5}\b/g, 'kube-api-access-*')
-    );
+    return replaceTimes(withStableNames, masks.time, context)
+      .replace(versionPattern, describeVersion)
+      .replace(assignablePattern, maskAddressNodeOrZone)
+      // The ServiceAccount admission plugin gives each Pod a volume with such a name.
+      .replace(/\bkube-api-access-\w{5}\b/g, 'kube-api-access-*');
   };
 }
 

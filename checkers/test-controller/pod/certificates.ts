@@ -2,7 +2,7 @@
 // install a controller. Each Certificate becomes a Secret
 // (https://cert-manager.io/docs/usage/certificate), and the CA goes to the webhooks that ask for it
 // (https://cert-manager.io/docs/concepts/ca-injector).
-import { generateKeyPairSync, type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
   getObject,
@@ -119,10 +119,15 @@ function createSecretData(certificate: KubeObject, ca: KeyPair): Record<string, 
   return { 'tls.crt': signed, 'tls.key': key.toString(), 'ca.crt': ca.certificate };
 }
 
-/** All runs share a Certificate's key, because generating an RSA key can take a second. */
-const keyPairs = new Map<string, KeyPairKeyObjectResult>();
+interface KeyObjects {
+  readonly publicKey: KeyObject;
+  readonly privateKey: KeyObject;
+}
 
-function keyPairOf(certificate: KubeObject): KeyPairKeyObjectResult {
+/** All runs share a Certificate's key, because generating an RSA key can take a second. */
+const keyPairs = new Map<string, KeyObjects>();
+
+function keyPairOf(certificate: KubeObject): KeyObjects {
   const options = getObject(certificate, 'spec', 'privateKey') ?? {};
   const id = stringifyJson([certificate.metadata.namespace, certificate.metadata.name, options]);
   return getOrCompute(keyPairs, id, () => generateKeyPair(options));
@@ -132,7 +137,7 @@ function keyPairOf(certificate: KubeObject): KeyPairKeyObjectResult {
 const rsaSizes = [2048, 3072, 4096, 8192] as const;
 const ecdsaSizes = [256, 384, 521] as const;
 
-function generateKeyPair(options: JsonObject): KeyPairKeyObjectResult {
+function generateKeyPair(options: JsonObject): KeyObjects {
   const chooseSize = (sizes: readonly [number, ...number[]]): number =>
     sizes.find((size) => size === options['size']) ?? sizes[0];
   switch (getString(options, 'algorithm')) {

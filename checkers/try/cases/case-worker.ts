@@ -49,7 +49,7 @@ async function serve({
 
 function stop(): void {
   stopping.abort();
-  if (process.connected) process.disconnect();
+  if (process.connected) process.disconnect?.();
 }
 
 process.on('message', (request: CaseRequest) => {

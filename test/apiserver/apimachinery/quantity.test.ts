@@ -1,6 +1,6 @@
 // Tests resource quantities: exact arithmetic, and Go-compatible formatting and errors.
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   addQuantities,
   canonicalQuantity,
@@ -71,9 +71,9 @@ describe('quantities', () => {
     expect(quantityValue(q('-1100m'))).toBe(-1n);
   });
 
-  it('round-trips through formatting and parsing', () => {
+  it('round-trips through formatting and parsing', async () => {
     const suffixes = ['', 'n', 'u', 'm', 'k', 'M', 'G', 'Ki', 'Mi', 'Gi', 'e3', 'E-2'];
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(10 ** 7),
         fc.nat(999),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { indentJson } from '../../../apiserver/http/response/json-body.js';
 import { listBody, getListLayout } from '../../../apiserver/http/response/list-body.js';
@@ -17,8 +17,8 @@ const bytes = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value))
 const textOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString();
 
 describe('indented JSON', () => {
-  it('matches JSON.stringify with two spaces for any document', () => {
-    fc.assert(
+  it('matches JSON.stringify with two spaces for any document', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(indentJson(JSON.stringify(value))).toBe(JSON.stringify(value, undefined, 2));
       }),
@@ -31,9 +31,9 @@ describe('indented JSON', () => {
 });
 
 describe('YAML', () => {
-  it('round-trips any document', () => {
+  it('round-trips any document', async () => {
     const value = fc.jsonValue({ depthSize: 'small' }).filter((json) => !Object.is(json, -0));
-    fc.assert(
+    await fc.assert(
       fc.property(value, (json) => {
         expect(load(stringifyYaml(json as Json))).toEqual(JSON.parse(JSON.stringify(json)));
       }),
@@ -54,14 +54,14 @@ describe('YAML', () => {
 });
 
 describe('PartialObjectMetadata', () => {
-  it('extracts the metadata from the bytes of any object', () => {
+  it('extracts the metadata from the bytes of any object', async () => {
     const object = fc.record({
       apiVersion: fc.string(),
       spec: fc.jsonValue(),
       metadata: fc.dictionary(fc.string(), fc.jsonValue()),
       kind: fc.string(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(object, (value) => {
         expect(JSON.parse(textOf([partialMetadata(bytes(value), 'v1')]))).toEqual({
           kind: 'PartialObjectMetadata',
@@ -76,9 +76,9 @@ describe('PartialObjectMetadata', () => {
 describe('a list', () => {
   const pods = { kind: 'PodList', apiVersion: 'v1', itemStart: 0 };
 
-  it('has exactly the announced length', () => {
+  it('has exactly the announced length', async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 200_000 }), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, (lengths) => {
         const entries = lengths.map((length) => ({ bytes: bytes({ x: 'y'.repeat(length) }) }));
         const { chunks, reusedChunks, length } = listBody(pods, { revision: 7, entries });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -211,7 +211,7 @@ describe('malformed input', () => {
 
   it('strategies do not throw on malformed input', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...names),
         fc.constantFrom(...samples),
         fc.array(fc.nat(12), { minLength: 1, maxLength: 7 }),

@@ -1,6 +1,6 @@
 // Tables and field selectors read only some members of an object, which may lack its zero values.
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
 import { Filler } from '../../support/objects/filler.js';
@@ -16,7 +16,7 @@ function dropMembers(value, keeps, depth = 0) {
   );
 }
 
-const choices = fc.sample(fc.nat(2), { numRuns: 997, unbiased: true });
+const choices = await fc.sample(fc.nat(2), { numRuns: 997, unbiased: true });
 
 // A converted resource is always decoded, which adds its zero values.
 const resources = builtInResources(kinds).filter(({ storage }) => storage.conversion === undefined);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { runToCompletion } from '../../../apiserver/apimachinery/incremental.js';
 import * as steps from '../../../apiserver/patch/merge-patch.js';
@@ -44,8 +44,8 @@ describe('a merge patch', () => {
     });
   }
 
-  it('is idempotent and does not mutate its arguments', () => {
-    fc.assert(
+  it('is idempotent and does not mutate its arguments', async () => {
+    await fc.assert(
       fc.property(json, json, (target, patch) => {
         const before = structuredClone([target, patch]);
         const once = mergeValue(target, patch);

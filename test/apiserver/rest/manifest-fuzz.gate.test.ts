@@ -1,7 +1,7 @@
 // Fuzzes the REST layer with mutated manifests. Every response must be an object or an ApiError
 // below 500, and every stored object must be readable.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
@@ -157,7 +157,7 @@ describe('a mutated manifest', () => {
   it('is rejected with a 4xx or stored so that it can be read, patched and deleted', async () => {
     const steps = fc.array(fc.nat({ max: 8 }), { maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.nat(),
         fc.array(fc.tuple(steps, junk), { minLength: 1, maxLength: 3 }),
         async (pick, mutations) => {

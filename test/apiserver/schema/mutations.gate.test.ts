@@ -1,6 +1,6 @@
 // Fuzzes request decoding: every input must produce an object or a 4xx ApiError.
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { cloneJson, setKey, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
@@ -108,8 +108,8 @@ function generator(seed: number): () => number {
 }
 
 describe('reading mutated manifests', () => {
-  it('gives an object that reads back as itself, or an ApiError', () => {
-    fc.assert(
+  it('gives an object that reads back as itself, or an ApiError', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 5 }), (seed, times) => {
         const random = generator(seed);
         let value: Json = cloneJson(valid);
@@ -120,9 +120,9 @@ describe('reading mutated manifests', () => {
     );
   });
 
-  it('gives an ApiError for damaged text and for garbage, as JSON and as YAML', () => {
+  it('gives an ApiError for damaged text and for garbage, as JSON and as YAML', async () => {
     const text = stringifyJson(valid);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(text.length),
         fc.string({ maxLength: 4 }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { internJson } from '../../../apiserver/apimachinery/json/interned.js';
@@ -67,8 +67,8 @@ describe('the codec', () => {
     );
   });
 
-  it('round-trips arbitrary objects', () => {
-    fc.assert(
+  it('round-trips arbitrary objects', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), fc.nat(), (data, revision) => {
         const whole = { ...object(), data: data as KubeObject['data'] };
         const stored = codec.encode(whole);

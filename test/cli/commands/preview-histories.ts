@@ -1,6 +1,6 @@
 // Generates histories of one object, and checks before each apply that its previews foretell it.
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
 import { formatValue } from '../../../cli/commands/inspect-format.js';
 import { lastApplied } from '../../client/apply/apply-fixture.js';
@@ -228,7 +228,7 @@ let objectCount = 0;
 
 /** `cli` has the methods of `useCli()`. PREVIEW_HISTORIES overrides the number of histories. */
 export function checkPreviews(cli, type, histories) {
-  const property = fc.asyncProperty(historiesOf(type), async (steps) => {
+  const property = fc.property(historiesOf(type), async (steps) => {
     const name = `previewed-${++objectCount}`;
     for (const { flags, patchedBy, manifest } of steps) {
       const named = { ...manifest, metadata: { ...manifest.metadata, name, namespace: 'default' } };

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FileChangeType } from 'vscode-languageserver/node';
 import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
 import { chart, validate } from '../../checkers/validate/check.js';
@@ -172,7 +172,7 @@ const parameters = fc.record({
 /** A round has each action, in any order, and ends with a save. */
 const round = fc.tuple(
   fc.shuffledSubarray(actions, { minLength: actions.length }).map((it) => [...it, 'save']),
-  fc.infiniteStream(parameters),
+  fc.iterator(parameters),
 );
 
 it('the editor agrees with validate after edits, checkouts, renames and new settings', async () => {
@@ -185,7 +185,7 @@ it('the editor agrees with validate after edits, checkouts, renames and new sett
   const user = new User(editor);
   const seed = Number(process.env.PROPERTY_SEED ?? 1);
   let [history, count] = [`seed ${seed}`, 0];
-  for (const [order, stream] of fc.sample(round, { seed, numRuns: 3, unbiased: true }))
+  for (const [order, stream] of await fc.sample(round, { seed, numRuns: 3, unbiased: true }))
     for (const action of order) {
       const { mistake, ...rest } = stream.next().value;
       const [original, ...texts] = mistake;

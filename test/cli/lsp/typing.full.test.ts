@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { inputNames, readInput } from '../../client/diagnostics/inputs.js';
 import { useFiles } from '../../support/use-files.js';
 import { describeShown, describeValidated, Editor, uriOf } from './editor.js';
@@ -53,7 +53,7 @@ async function type(sessionCount) {
   );
   const seed = Number(process.env.PROPERTY_SEED ?? 1);
   let errorCount = 0;
-  for (const [manifest, steps] of fc.sample(sessions, {
+  for (const [manifest, steps] of await fc.sample(sessions, {
     seed,
     numRuns: sessionCount,
     unbiased: true,

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { connect, startInformer } from '../../../client/index.js';
 import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
@@ -108,7 +108,7 @@ it('after random faults, the cache equals a list and the replay of its events', 
     maxLength: 30,
   });
 
-  for (const sequence of fc.sample(round, 20)) {
+  for (const sequence of await fc.sample(round, 20)) {
     for (const [name, target] of sequence) await steps[name](target);
     for (const stall of stalls.splice(0)) stall.remove();
     const { resourceVersion } = (await write('last', true)).metadata;

@@ -1,6 +1,6 @@
 // Builds a scenario from random combinations of fields. Its cases share one namespace and take each
 // step together, so that many cases cost about as much as one.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { together } from './steps.js';
 
 const seed = Number(process.env['CONTROLLERS_SEED'] ?? 1);
@@ -17,8 +17,16 @@ export const several = (minLength, maxLength, fields) =>
  * are false are skipped. The names of the case's objects must start with `id`. `examples` are
  * values that run with every seed.
  */
-export function randomCases({ name, namespace, count, fields, examples = [], stepsOf, ...rest }) {
-  const samples = fc.sample(fc.record(fields), { seed, numRuns: count, unbiased: true });
+export async function randomCases({
+  name,
+  namespace,
+  count,
+  fields,
+  examples = [],
+  stepsOf,
+  ...rest
+}) {
+  const samples = await fc.sample(fc.record(fields), { seed, numRuns: count, unbiased: true });
   const cases = new Map([...examples, ...samples].map((each, at) => [`${namespace}${at}`, each]));
   const plans = [...cases].map(([id, values]) => stepsOf(values, id));
   const stepAt = (index) => (context) =>

@@ -95,26 +95,22 @@ export class EtcdctlFixture {
    */
   #normalize({ code, stdout, stderr }: EtcdctlResult): string {
     const errors = stderr.split('\n').filter((line) => /^Error/.test(line));
-    return (
-      [`exit ${code}`, ...errors, stdout]
-        .join('\n')
-        .replaceAll(this.endpoint, '<endpoint>')
-        .replace(/http:\/\/127\.0\.0\.1:\d{4,5}/g, '<url>')
-        .replace(/"(cluster_id|member_id|ID|id|lease)" ?: ?-?\d{12,20}/g, '"$1":<id>')
-        .replace(/"(ClusterID|MemberID|Lease|ID)" : -?\d{12,20}/g, '"$1" : <id>')
-        .replace(/\b[0-9a-f]{13,16}\b/g, '<id>')
-        .replace(/remaining\(\d+s\)/g, 'remaining(<s>)')
-        .replace(/"ttl":\d+/g, '"ttl":<s>')
-        .replace(/took (= )?[\d.]+m?s/g, 'took = <time>')
-        .replace(/^(\+[-+]+\+|[┌├└]─.*)$/gm, '+-+')
-        .replace(/attached keys\(\[(.*)\]\)/g, (_, list: string) =>
-          list.split(' ').sort().join(' '),
-        )
-        // A member ID depends on the second of its creation, so adding a member twice gives either
-        // error.
-        .replace(/member ID already exist|Peer URLs already exists/, '<already there>')
-        .replace(/ {2,}/g, ' ')
-    );
+    return [`exit ${code}`, ...errors, stdout]
+      .join('\n')
+      .replaceAll(this.endpoint, '<endpoint>')
+      .replace(/http:\/\/127\.0\.0\.1:\d{4,5}/g, '<url>')
+      .replace(/"(cluster_id|member_id|ID|id|lease)" ?: ?-?\d{12,20}/g, '"$1":<id>')
+      .replace(/"(ClusterID|MemberID|Lease|ID)" : -?\d{12,20}/g, '"$1" : <id>')
+      .replace(/\b[0-9a-f]{13,16}\b/g, '<id>')
+      .replace(/remaining\(\d+s\)/g, 'remaining(<s>)')
+      .replace(/"ttl":\d+/g, '"ttl":<s>')
+      .replace(/took (= )?[\d.]+m?s/g, 'took = <time>')
+      .replace(/^(\+[-+]+\+|[┌├└]─.*)$/gm, '+-+')
+      .replace(/attached keys\(\[(.*)\]\)/g, (_, list: string) => list.split(' ').sort().join(' '))
+      // A member ID depends on the second of its creation, so adding a member twice gives either
+      // error.
+      .replace(/member ID already exist|Peer URLs already exists/, '<already there>')
+      .replace(/ {2,}/g, ' ');
   }
 }
 

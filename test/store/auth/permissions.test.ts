@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isAllowed, mergePermissions } from '../../../store/auth/permissions.js';
 import type { KeyPermission } from '../../../store/member-api.js';
 
@@ -53,11 +53,11 @@ describe('mergePermissions', () => {
     expect(isAllowed(merged, 'write', range(key, end))).toBe(write);
   });
 
-  it('agrees with checking each key individually', () => {
+  it('agrees with checking each key individually', async () => {
     const keys = 'a b c d e f g h'.split(' ');
     const point = fc.integer({ min: 0, max: keys.length });
     const spans = fc.array(fc.tuple(point, point), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(spans, point, point, (grants, from, to) => {
         fc.pre(from < to);
         const letter = (at: number): string => keys[at] ?? 'i';

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { memoryBackend, type Backend, type BackendWrite } from '../../../store/backend/backend.js';
 import type { FileSteps } from '../../../store/backend/database-files.js';
 import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
@@ -169,7 +169,7 @@ describe('appends', () => {
     it('match the in-memory backend', async () => {
       const ids = fc.array(fc.array(fc.nat(50), { maxLength: 10 }), { maxLength: 10 });
       await fc.assert(
-        fc.asyncProperty(ids, async (commits) => {
+        fc.property(ids, async (commits) => {
           const [backend, twin] = [await openLmdbBackend(dir), memoryBackend()];
           await backend.commit([...backend.scan('key')].map(({ key }) => ({ bucket: 'key', key })));
           for (const [number, each] of commits.entries()) {

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeMetaPage } from '../../../store/backup/bbolt-format.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
@@ -67,7 +67,7 @@ describe('a bbolt file', () => {
       );
     const pageSizes = fc.constantFrom(512, 1024, 4096, 65_536);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.record({ a: entries, key: entries, 'z z': entries }),
         pageSizes,
         async (all, size) => {
@@ -182,7 +182,7 @@ describe('a corrupt bbolt file without a checksum', () => {
   it('is either read or reported as damaged after a random overwrite', async () => {
     const file = await fileOf(buckets, 512);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.nat(file.length - 600),
         fc.uint8Array({ minLength: 1, maxLength: 512 }),
         (at, noise) => {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Op, Txn } from '../../../store/kv.js';
 import type { Command } from '../../../store/state/command.js';
 import {
@@ -93,8 +93,8 @@ const plain = (value: unknown): unknown =>
     }),
   );
 
-it('round-trips every command', () => {
-  fc.assert(
+it('round-trips every command', async () => {
+  await fc.assert(
     fc.property(
       fc.array(command, { maxLength: 5 }),
       fc.nat(2 ** 31),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import Long from 'long';
 import protobuf from 'protobufjs-8';
 import { messageType, methodType, untypedMessage } from '../../../store/etcd-server/codec.js';
@@ -76,10 +76,10 @@ function forProtobufjs(value: unknown): unknown {
 const etcdMessages = [...schema.messages.keys()].filter((name) => !name.startsWith('grpc.'));
 
 describe('the codec', () => {
-  it.each(etcdMessages)('writes %s as protobufjs does, and reads it back', (name) => {
+  it.each(etcdMessages)('writes %s as protobufjs does, and reads it back', async (name) => {
     const ours = untypedMessage(name);
     const theirs = root.lookupType(name);
-    fc.assert(
+    await fc.assert(
       fc.property(messageOf(name), (message) => {
         const bytes = ours.encode(message);
         const expected = theirs.encode(forProtobufjs(message) as Struct).finish();

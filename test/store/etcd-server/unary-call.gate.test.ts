@@ -4,7 +4,7 @@ import { connect, constants } from 'node:http2';
 import { setImmediate } from 'node:timers/promises';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { systemClock } from '../../../runtime/time/clock.js';
 import { methodType } from '../../../store/etcd-server/codec.js';
 import { unary } from '../../../store/etcd-server/handler-types.js';
@@ -191,7 +191,7 @@ describe('the request of a unary call', () => {
         .tuple(noise, fc.integer({ min: 1, max: 255 }))
         .map(([body, flag]) => frame(body, { flag })),
     );
-    const property = fc.asyncProperty(damaged, fc.nat(20), async (body, cut) => {
+    const property = fc.property(damaged, fc.nat(20), async (body, cut) => {
       const { stream, result } = open(session, put, gzip);
       stream.write(body.subarray(0, cut));
       stream.end(body.subarray(cut));

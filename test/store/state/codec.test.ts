@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseRevisionKey, encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
 import {
   decodeAlarm,
@@ -23,8 +23,8 @@ describe('revision keys', () => {
     expect(hex(encodeRevisionKey(1, 0, true))).toBe('00000000000000015f000000000000000074');
   });
 
-  it('round-trip and sort in revision order', () => {
-    fc.assert(
+  it('round-trip and sort in revision order', async () => {
+    await fc.assert(
       fc.property(counter, counter, counter, fc.boolean(), (main, sub, other, tombstone) => {
         expect(parseRevisionKey(encodeRevisionKey(main, sub, tombstone))).toEqual({
           main,
@@ -65,7 +65,7 @@ describe('stored values', () => {
     }
   });
 
-  it('round-trip arbitrary key-values', () => {
+  it('round-trip arbitrary key-values', async () => {
     const arbitrary = fc.record({
       key: fc.uint8Array({ minLength: 1, maxLength: 200 }),
       value: fc.uint8Array({ maxLength: 300 }),
@@ -74,7 +74,7 @@ describe('stored values', () => {
       version: counter,
       lease: fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, (kv) => {
         const back = decodeKeyValue(encodeKeyValue(kv));
         expect({ ...back, key: hex(back.key), value: hex(back.value) }).toEqual({

@@ -1,7 +1,7 @@
 // Crashes random histories after each commit, then reopens and replays them. The result must equal
 // that of an uninterrupted run.
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Command } from '../../../store/state/command.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
@@ -62,7 +62,7 @@ const pauses = fc.array(fc.nat(200), { minLength: 30, maxLength: 30 });
 describe('recovery', () => {
   it('from any commit yields the same keys, history, leases and hash', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, pauses, async (commands, waits) => {
+      fc.property(steps, pauses, async (commands, waits) => {
         const { backend, commits } = recordCommits(memoryBackend());
         const clock = new SteppedClock();
         // Most commits are split into several backend commits.
@@ -86,7 +86,7 @@ describe('recovery', () => {
 
   it('yields the same state on LMDB after a close and reopen', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, fc.nat(29), async (commands, at) => {
+      fc.property(steps, fc.nat(29), async (commands, at) => {
         const { state: goal } = await replayAll(memoryBackend(), commands);
         await withLmdb(async (open) => {
           const first = openMachine(await open(), { compaction: pace });

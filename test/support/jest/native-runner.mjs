@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ModernFakeTimers } from '@jest/fake-timers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import runWithCircus from 'jest-circus/runner';
 import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../../../dist/test/support/cleanup.js';

@@ -1,7 +1,7 @@
 // Tests JSON parsing and serialization: agreement with JSON.parse, exact integers, limits and
 // Go-compatible error messages.
 import { describe, expect, it, jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   maxJsonDepth,
   type WholeFloat,
@@ -28,8 +28,8 @@ function messageOf(text: string): string {
 }
 
 describe('parseJson', () => {
-  it('agrees with JSON.parse on whatever JSON.stringify writes', () => {
-    fc.assert(
+  it('agrees with JSON.parse on whatever JSON.stringify writes', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value, null, 1);
         expect(stringifyJson(parseExactly(text))).toBe(JSON.stringify(JSON.parse(text)));
@@ -39,9 +39,9 @@ describe('parseJson', () => {
     );
   });
 
-  it('rejects exactly the inputs that JSON.parse rejects', () => {
+  it('rejects exactly the inputs that JSON.parse rejects', async () => {
     const pieces = ['{', '}', '[', ']', ',', ':', '"', 'a', '\\', '1', '-', '.', 'e', 'true', ' '];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), (parts) => {
         const text = parts.join('');
         let isValid = true;
@@ -165,8 +165,8 @@ describe('parseJson', () => {
 });
 
 describe('cloneJson, equalJson, stringifyJson', () => {
-  it('copies deeply and equals its copy', () => {
-    fc.assert(
+  it('copies deeply and equals its copy', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const json = parseJson(JSON.stringify(value));
         expect(equalJson(cloneJson(json), json)).toBe(true);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJson } from '../../../../apiserver/apimachinery/json/json.js';
 import { bufferSource } from '../../../store/backup/buffer-source.js';
 import { realCluster } from '../../../support/stores/etcd-snapshot.js';
@@ -32,7 +32,7 @@ it('reports truncated JSON as the parser does', () => {
   expect(() => read({ b: 'value' }, '{"a":"x')).toThrow('unexpected end of JSON input');
 });
 
-it('agrees with JSON.parse, also with whitespace, escaped keys and the bytes of Go', () => {
+it('agrees with JSON.parse, also with whitespace, escaped keys and the bytes of Go', async () => {
   const names = ['a', 'b', 'metadata', 'managedFields'];
   const text = fc.string({ unit: fc.constantFrom(...'a"\\[]{},:<é', ']},"a', 'x'.repeat(70)) });
   const key = fc.oneof({ arbitrary: fc.constantFrom(...names, '9'), weight: 12 }, text);
@@ -56,7 +56,7 @@ it('agrees with JSON.parse, also with whitespace, escaped keys and the bytes of 
     (value) => JSON.stringify(value).replaceAll('[', '[ '),
     (value) => JSON.stringify(value).replaceAll('"b"', '"\\u0062"'),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(object, selection, (value, needed) => {
       for (const json of printers.map((print) => print(value)))
         expect(select(read(needed, json), needed)).toEqual(select(JSON.parse(json), needed));

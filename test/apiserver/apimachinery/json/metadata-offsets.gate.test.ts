@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   metadataSpans,
   skipString,
@@ -11,9 +11,9 @@ const cut = (json: Buffer, [start, end]: readonly [number, number]): unknown =>
   JSON.parse(json.subarray(start, end).toString());
 
 describe('metadata offsets in serialized JSON', () => {
-  it('locates metadata and managedFields among arbitrary other fields', () => {
+  it('locates metadata and managedFields among arbitrary other fields', async () => {
     const members = fc.dictionary(fc.string(), fc.jsonValue());
-    fc.assert(
+    await fc.assert(
       fc.property(members, members, members, fc.boolean(), (before, inside, after, isManaged) => {
         const metadata = { ...inside, ...(isManaged ? { managedFields: [inside, '"]}'] } : {}) };
         // Remove generated `metadata` keys so that they cannot replace the one under test.

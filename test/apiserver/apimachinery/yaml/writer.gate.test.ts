@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../../apiserver/apimachinery/manifest-reader.js';
@@ -75,7 +75,7 @@ spec:
     expect(readBack(value)).toEqual(value);
   });
 
-  it('writes values that read back the same in YAML 1.1 and 1.2', () => {
+  it('writes values that read back the same in YAML 1.1 and 1.2', async () => {
     const syntax = fc.constantFrom(
       ...Array.from('\n\n  \t#:-?"\'\\|>[]{},&*!%a\r\x85\u2028\ufeff'),
       '---',
@@ -95,7 +95,7 @@ spec:
         fc.dictionary(text, tie('tree'), { maxKeys: 4, noNullPrototype: true }),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (child) => {
         const value = { child } as Json;
         expect(readBack(value)).toEqual(value);

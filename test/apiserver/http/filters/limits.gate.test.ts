@@ -6,7 +6,7 @@ import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { configmaps, TestServer } from '../../../support/servers/running-server.js';
 import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
 
@@ -73,7 +73,7 @@ describe('malformed input', () => {
       ),
     });
     await fc.assert(
-      fc.asyncProperty(garbage, async ({ path, query: search, method, type, body }) => {
+      fc.property(garbage, async ({ path, query: search, method, type, body }) => {
         // A successful watch would never finish.
         fc.pre(!path.includes('watch') || method !== 'GET');
         const hasBody = method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS';

@@ -1,6 +1,6 @@
 // A YAML response must be accepted as a request body, whatever characters it contains.
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   indentBytes,
   indentChunks,
@@ -38,7 +38,7 @@ describe('YAML', () => {
     }
   });
 
-  it('round-trips any object', () => {
+  it('round-trips any object', async () => {
     const odd = fc.constantFrom('\x7f', '\x85', '\u2028', '\ufeff', '\ufffe', '\n', ' ', '#', ': ');
     const text = fc.string({ unit: fc.oneof(fc.string({ unit: 'binary', maxLength: 1 }), odd) });
     const { tree } = fc.letrec((tie) => ({
@@ -52,7 +52,7 @@ describe('YAML', () => {
         fc.dictionary(text, tie('tree'), { maxKeys: 4, noNullPrototype: true }),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (value) => {
         const object = { value } as JsonObject; // Safe because the generator produces JSON.
         expect(throughYaml(object)).toEqual(JSON.parse(JSON.stringify(object)));

@@ -1,6 +1,6 @@
 // Tests server-side apply as sequences of writes and the field ownership after each.
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { applyConfiguration } from '../../../../apiserver/patch/managed-fields/apply.js';
@@ -232,7 +232,7 @@ describe('applying a configuration', () => {
     });
   });
 
-  it('is a no-op the second time for any configuration, and never changes its arguments', () => {
+  it('is a no-op the second time for any configuration, and never changes its arguments', async () => {
     const text = fc.constantFrom('1', '2');
     const data = fc.dictionary(fc.constantFrom('a', 'b', 'c'), text);
     const port = fc.record(
@@ -248,7 +248,7 @@ describe('applying a configuration', () => {
         metadata: { name: 's', labels },
         spec: { selector, ports: list.map((item) => ({ ...item })) },
       }));
-    fc.assert(
+    await fc.assert(
       fc.property(config, config, (first, second) => {
         const script = new Script().apply('a', first).apply('b', second, { force: true });
         const before = structuredClone([script.live, second]);

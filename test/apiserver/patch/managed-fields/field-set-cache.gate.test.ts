@@ -1,7 +1,7 @@
 // Tests the cache of field sets for new objects, which is keyed by object shape. Results must not
 // depend on earlier objects.
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type {
   Json,
@@ -45,12 +45,12 @@ const types: readonly (readonly [string, Type])[] = [
   ['a custom resource', customType({ type: 'object' })],
 ];
 
-it.each(types)('the cached field set of %s equals the computed one', (_, type) => {
+it.each(types)('the cached field set of %s equals the computed one', async (_, type) => {
   const fieldsOf = (object: KubeObject): string =>
     JSON.stringify(getCreatedFields({ live: undefined, type, manager: '', now: '' }, object));
   const expected = (object: JsonObject): string =>
     JSON.stringify(stripUnownedFields(newFields(type, object)));
-  fc.assert(
+  await fc.assert(
     fc.property(
       any,
       any,

@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describeSet } from '../script.js';
 import {
   difference,
@@ -39,8 +39,8 @@ const setOf = (all: readonly Path[]): FieldSet => {
 const sets = paths.map(setOf);
 
 describe('a field set', () => {
-  it('has exactly the paths put into it', () => {
-    fc.assert(
+  it('has exactly the paths put into it', async () => {
+    await fc.assert(
       fc.property(paths, paths, (inside, others) => {
         const set = setOf(inside);
         const texts = new Set(inside.map((path) => path.join('/')));
@@ -50,8 +50,8 @@ describe('a field set', () => {
     );
   });
 
-  it('round-trips through FieldsV1', () => {
-    fc.assert(
+  it('round-trips through FieldsV1', async () => {
+    await fc.assert(
       fc.property(sets, (set) => {
         const wire = toFieldsV1(set);
         expect(equalSets(parseFieldsV1(wire), set)).toBe(true);
@@ -60,8 +60,8 @@ describe('a field set', () => {
     );
   });
 
-  it('obeys the laws of sets', () => {
-    fc.assert(
+  it('obeys the laws of sets', async () => {
+    await fc.assert(
       fc.property(sets, sets, paths, (a, b, probes) => {
         for (const path of probes) {
           expect(hasPath(union(a, b), path)).toBe(hasPath(a, path) || hasPath(b, path));

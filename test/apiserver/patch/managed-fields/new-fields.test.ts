@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { Type } from '../../../../apiserver/apimachinery/compiled-type.js';
 import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.js';
@@ -59,8 +59,8 @@ describe('the fields of a new object', () => {
   ];
 
   for (const [kind, type] of kinds)
-    it(`equal the diff against an empty object, in wire order, for ${kind}`, () => {
-      fc.assert(
+    it(`equal the diff against an empty object, in wire order, for ${kind}`, async () => {
+      await fc.assert(
         fc.property(objects, (object) => {
           const { added, modified } = compareValues(type, {}, object);
           const expected = toFieldsV1(union(modified, added));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
 
@@ -294,9 +294,9 @@ describe('a protobuf body', () => {
     }
   });
 
-  it('of arbitrary bytes decodes or returns 400', () => {
+  it('of arbitrary bytes decodes or returns 400', async () => {
     const kinds = fc.constantFrom('Pod', 'Service', 'ConfigMap', 'Node');
-    fc.assert(
+    await fc.assert(
       fc.property(kinds, fc.uint8Array({ maxLength: 200 }), (kind, bytes) => {
         const whole = Buffer.concat([
           Buffer.from('k8s\0'),

@@ -1,7 +1,7 @@
 // Tests user-supplied regular expressions: Go's syntax and error messages, linear time and bounded
 // memory.
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RE2JS } from 're2js';
 import {
   GoPattern,
@@ -55,7 +55,7 @@ describe("Go's regular expressions", () => {
     expect(() => goPattern(pattern)).toThrow(new PatternError(`error parsing regexp: ${why}`));
   });
 
-  it('match the same strings as RE2JS', () => {
+  it('match the same strings as RE2JS', async () => {
     const atoms = ['a', 'b', '.', '[ab]', '\\b', '^', '$', '\\B', '(?m:^)', '(?m:$)', '\n', 'é'];
     const part = fc.tuple(
       fc.constantFrom(...atoms),
@@ -68,7 +68,7 @@ describe("Go's regular expressions", () => {
       unit: fc.constantFrom('a', 'b', '\n', ' ', 'é', '😀'),
       maxLength: 12,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, text, (source, value) => {
         expect(new GoPattern(source).matches(value)).toBe(RE2JS.compile(source).test(value));
       }),

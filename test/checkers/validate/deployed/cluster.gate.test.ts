@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runValidate } from '../../../../checkers/validate/run.js';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
@@ -602,7 +602,7 @@ describe('adding an unrelated delivery', () => {
     const before = await listFindings();
     expect(before).toHaveLength(5);
     const files = fc.constantFrom('prod/extra.yaml', 'elsewhere/extra.yaml');
-    const property = fc.asyncProperty(deliveries, edits, files, async (delivery, change, file) => {
+    const property = fc.property(deliveries, edits, files, async (delivery, change, file) => {
       writeFileSync(file, delivery(change));
       const after = await listFindings();
       writeFileSync(file, '');

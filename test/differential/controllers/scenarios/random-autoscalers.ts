@@ -45,7 +45,7 @@ const rules = oneOf(
 );
 
 export const scenarios = [
-  randomCases({
+  await randomCases({
     name: 'an autoscaler calculates and limits the replica count',
     namespace: 'scaling',
     isSlow: true,

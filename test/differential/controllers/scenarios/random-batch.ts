@@ -63,7 +63,7 @@ function scheduleOf(kind, timeZone) {
   }[kind];
 }
 
-const cronJobCases = randomCases({
+const cronJobCases = await randomCases({
   name: 'a CronJob starts, skips and prunes Jobs',
   namespace: 'cron',
   count: 50,
@@ -103,7 +103,7 @@ const cronJobCases = randomCases({
   },
 });
 
-const ttlCases = randomCases({
+const ttlCases = await randomCases({
   name: 'a finished Job is deleted after its TTL',
   namespace: 'ttl',
   count: 25,

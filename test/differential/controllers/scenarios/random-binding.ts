@@ -72,7 +72,7 @@ function buildClaim(values, at, id) {
 }
 
 export const scenarios = [
-  randomCases({
+  await randomCases({
     name: 'the binder matches, releases and reclaims volumes',
     namespace,
     isSlow: true,

@@ -16,7 +16,7 @@ const node = (name, ready, ...taints) => ({
 
 const hold = (isHeld) => ({ finalizers: isHeld ? ['example.com/hold'] : [] });
 
-const cleanupCases = randomCases({
+const cleanupCases = await randomCases({
   name: 'Pods without a working Node are cleaned up',
   namespace: 'cleanup',
   // The real controller runs every 20 seconds, and waits 40 more for a missing Node.
@@ -73,7 +73,7 @@ function tolerationOf({ key, value, tolerationSeconds }) {
   return { key, operator, value: key && value, effect, tolerationSeconds };
 }
 
-const taintCases = randomCases({
+const taintCases = await randomCases({
   name: 'a NoExecute taint evicts the Pods that do not tolerate it',
   namespace: 'tainting',
   nodes: Object.entries(taintsByNode).map(([name, [taints]]) => node(name, 'True', ...taints)),

@@ -28,7 +28,7 @@ const removePods = (app, fieldSelector) => async (context) => {
 };
 
 /** Each Pod names its Node in a selector, because the schedulers may choose differently. */
-const volumeCases = randomCases({
+const volumeCases = await randomCases({
   name: 'the scheduler places Pods by their volumes',
   namespace: 'mounting',
   isSlow: true,
@@ -109,7 +109,7 @@ const volumeCases = randomCases({
   },
 });
 
-const topologyCases = randomCases({
+const topologyCases = await randomCases({
   name: 'the scheduler honors spread constraints and Pod affinity',
   namespace: 'topology',
   count: 40,

@@ -48,7 +48,7 @@ const changes = {
 };
 
 export const scenarios = [
-  randomCases({
+  await randomCases({
     name: 'a Service gets Endpoints and EndpointSlices',
     namespace: 'serving',
     count: 40,

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Entry, Message } from '../../../../store/consensus/raft/message.js';
 import { decodeMessages, encodeMessages } from '../../../../store/consensus/peers/message-codec.js';
 
@@ -63,8 +63,8 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: of('transfer-leader'), ...envelope, transferee: id }),
 );
 
-it('round-trips every message of a frame', () => {
-  fc.assert(
+it('round-trips every message of a frame', async () => {
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 5 }), (messages) => {
       expect(decodeMessages(encodeMessages(messages))).toEqual(messages);
     }),

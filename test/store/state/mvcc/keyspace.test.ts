@@ -1,6 +1,6 @@
 // Compares long histories with the model, with limits so small that every operation is split into
 // slices, and with compactions and restarts in between.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { memoryBackend } from '../../../../store/backend/backend.js';
 import { defaultSliceBudget } from '../../../../store/state/work-meter.js';
@@ -31,7 +31,9 @@ describe('the keyspace', () => {
       // Leases have their own clock, so that they do not expire.
       const open = () => new LocalStore(openMachine(backend, options), new SteppedClock());
       let store = open();
-      for (const [at, each] of fc.sample(step, { seed, numRuns: 150, unbiased: true }).entries()) {
+      for (const [at, each] of (
+        await fc.sample(step, { seed, numRuns: 150, unbiased: true })
+      ).entries()) {
         expect(await runStep(store, each)).toEqual(await runStep(model, each));
         if (at % 40 !== 39) continue;
         await finishCompaction(store.machine, clock);

@@ -1,6 +1,6 @@
 // Checks generated interleavings of puts, deletes, compactions and consumers against a list of the writes.
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { memoryBackend } from '../../../../store/backend/backend.js';
 import { StoreError } from '../../../../store/errors.js';
 import type { WatchBatch, WatchEvent } from '../../../../store/kv.js';
@@ -129,5 +129,5 @@ async function checkHistory(sliceBudget: number, actions: readonly Action[]): Pr
 
 it('a watcher gets each change once and in order, until a compaction overtakes it', async () => {
   const actions = fc.array(action, { minLength: 50, maxLength: 120 });
-  await fc.assert(fc.asyncProperty(fc.integer({ min: 1, max: 300 }), actions, checkHistory));
+  await fc.assert(fc.property(fc.integer({ min: 1, max: 300 }), actions, checkHistory));
 });

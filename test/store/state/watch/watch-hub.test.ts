@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { IntervalTree } from '../../../../store/state/watch/interval-tree.js';
 import { inRange, keyToString, toStringRange } from '../../../../store/backend/sorted-map.js';
 import { memoryBackend } from '../../../../store/backend/backend.js';
@@ -174,11 +174,11 @@ describe('IntervalTree', () => {
     expect(examined.size).toBeLessThanOrEqual(Math.log2(128));
   });
 
-  it('matches a linear scan under random additions and removals', () => {
+  it('matches a linear scan under random additions and removals', async () => {
     const key = fc.constantFrom('', 'a', 'aa', 'ab', 'b', 'c', '\xff', '\0').map(bytes);
     const range = fc.tuple(key, key).map(([start, end]) => toStringRange(start, end));
     const change = fc.record({ range, isRemoval: fc.boolean(), at: fc.nat() });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 30 }),
         fc.array(key, { maxLength: 6 }),

@@ -1,6 +1,6 @@
 // Tests the ranges from which cluster IPs and node ports are allocated.
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   AddressRange,
   FreePorts,
@@ -23,8 +23,8 @@ describe('ranges', () => {
     ['fd00::/122', 63],
   ]);
 
-  it('allocate every address exactly once and none outside the range', () => {
-    fc.assert(
+  it('allocate every address exactly once and none outside the range', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...sizes.keys()),
         fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { minLength: 70, maxLength: 70 }),
