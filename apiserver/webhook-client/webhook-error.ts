@@ -1,5 +1,4 @@
 // Words connection errors as Go's HTTP client does, because users search for those messages.
-import { types } from 'node:util';
 import { quote } from '../apimachinery/api-error.js';
 
 export const maxHeaderBytes = 1024 * 1024;
@@ -36,13 +35,13 @@ const unknownAuthority =
   'tls: failed to verify certificate: x509: certificate signed by unknown authority';
 
 export const isCertificateError = (error: unknown): error is Error =>
-  types.isNativeError(error) &&
+  Error.isError(error) &&
   'code' in error &&
   /CERT|SIGNATURE|SELF_SIGNED|INVALID_(CA|PURPOSE)/.test(String(error.code));
 
 export function toGoErrorMessage(error: unknown, address: string): string {
   // Under Jest, Node.js's own errors come from another realm and fail `instanceof Error`.
-  if (!types.isNativeError(error) && !(error instanceof Error)) return String(error);
+  if (!Error.isError(error)) return String(error);
   // Safe because `code` is optional.
   const { code = '' } = error as NodeJS.ErrnoException;
   if (isCertificateError(error) && !Object.hasOwn(messageByCode, code)) return unknownAuthority;

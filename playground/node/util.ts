@@ -7,8 +7,6 @@ export const isDeepStrictEqual = isEqual;
 export const inspect = (value: unknown, options?: { readonly depth?: number }): string =>
   objectInspect(value, { depth: (options?.depth ?? 2) + 1 });
 
-export const types = { isNativeError: (value: unknown): boolean => value instanceof Error };
-
 type Callback = (error: Error | null, result: unknown) => void;
 
 export const promisify =

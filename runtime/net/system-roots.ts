@@ -57,9 +57,6 @@ function readIfPossible(path: string): string {
   }
 }
 
-/** Node.js can read the stores of macOS and Windows from version 22.15. */
-function readPlatformStore(): readonly string[] {
-  const { getCACertificates }: typeof tls & { getCACertificates?: (type: 'system') => string[] } =
-    tls;
-  return process.platform === 'linux' ? [] : (getCACertificates?.('system') ?? []);
-}
+/** On Linux, the files above are the system's store. */
+const readPlatformStore = (): readonly string[] =>
+  process.platform === 'linux' ? [] : tls.getCACertificates('system');

@@ -96,9 +96,7 @@ function startStream<Request, Response>(
     call.cancel();
   });
   // The error that follows the cancel above is ignored, because the promise has already settled.
-  call.on('error', (error) => {
-    settle(error as unknown as CallStatus); // Safe because grpc-js emits ServiceErrors.
-  });
+  call.on('error', settle);
   call.once('end', () => {
     settle(null);
   });

@@ -141,9 +141,8 @@ export class WatchStream {
     call.on('data', (response: WatchResponse) => {
       if (!this.#isClosed) this.#receive(response);
     });
-    call.on('error', (error) => {
-      // Safe because grpc-js emits ServiceErrors.
-      this.#fail(classifyFailure(error as unknown as CallStatus));
+    call.on('error', (error: CallStatus) => {
+      this.#fail(classifyFailure(error));
     });
     call.on('end', () => {
       this.#fail(classifyFailure({ code: status.UNAVAILABLE, details: 'the watch stream ended' }));

@@ -72,7 +72,7 @@ async function kubeletAddress(proxy: ProxyDeps, node: KubeObject): Promise<Addre
     );
   if (await isSimulated(proxy, serverName)) return undefined;
   // The name is resolved only once, so that the checked address is the one that is dialed.
-  const { address: host } = await lookup(serverName, { verbatim: false }).catch(() => {
+  const { address: host } = await lookup(serverName, { order: 'ipv4first' }).catch(() => {
     throw internalError(
       `error dialing backend: dial tcp: lookup ${serverName}: no such host (see --kubelet-preferred-address-types)`,
     );

@@ -116,7 +116,7 @@ function createSecretData(certificate: KubeObject, ca: KeyPair): Record<string, 
     isCa: spec['isCA'] === true,
     validity: validity(systemTimeMs(), validDays),
   });
-  return { 'tls.crt': signed, 'tls.key': key.toString(), 'ca.crt': ca.certificate };
+  return { 'tls.crt': signed, 'tls.key': key, 'ca.crt': ca.certificate };
 }
 
 interface KeyObjects {

@@ -129,7 +129,7 @@ async function openKeys(
 }
 
 const publicKeyPem = ({ publicKey }: SigningKey): string =>
-  publicKey.export({ type: 'spki', format: 'pem' }).toString();
+  publicKey.export({ type: 'spki', format: 'pem' });
 
 interface LoadedSigningKey {
   readonly signing: SigningKey;
