@@ -1,5 +1,7 @@
 // Turns the cluster and user entries of a kubeconfig into what a connection needs.
 import { readSettingsText, type ReadText } from '../apimachinery/settings-text.js';
+import { decodeText } from '../apimachinery/text-encoding.js';
+import { findPemLayoutError } from '../pki/pem-file.js';
 import type { ClientConfig, User } from './kubeconfig.js';
 
 /** Each character of a value stands for one byte, which is how Node.js sends headers. */
@@ -113,8 +115,9 @@ async function readPem<Field extends string>(
   const data: string | undefined = entry[`${field}-data` as const];
   const path: string | undefined = entry[field];
   const pem =
-    data === undefined ? path && (await read(path)) : Buffer.from(data, 'base64').toString();
-  if (pem?.includes('-----BEGIN ') === false)
-    throw new Error(`${data === undefined ? `${field} ${path}` : `${field}-data`} is not PEM`);
-  return pem;
+    data === undefined ? path && (await read(path)) : decodeText(Buffer.from(data, 'base64'));
+  const layoutError = pem === undefined ? undefined : findPemLayoutError(pem);
+  if (layoutError === undefined) return pem;
+  const source = data === undefined ? `${field} ${path}` : `${field}-data`;
+  throw new Error(`${source} is not PEM: ${layoutError}`);
 }

@@ -219,6 +219,8 @@ export function mergeKubeconfigs(configs: readonly Kubeconfig[]): Kubeconfig {
 export function resolveCurrentContext(config: Kubeconfig): ClientConfig {
   const { currentContext = '' } = config;
   const context = config.contexts.get(currentContext);
+  if (config.contexts.size === 0 && config.clusters.size === 0 && currentContext === '')
+    throw new Error('current-context is not set, and there is no cluster; is the file empty?');
   if (context === undefined)
     throw currentContext === ''
       ? new Error('current-context is not set')

@@ -15,6 +15,7 @@ import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isRecord } from '../../runtime/options/fields.js';
 import { dayMs } from '../../runtime/time/time-units.js';
+import { decodeText } from '../apimachinery/text-encoding.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
@@ -286,7 +287,7 @@ function checkCertificate(pem: string): void {
 /** Returns undefined if the file does not exist. */
 export async function readFileIfExists(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, 'utf8');
+    return decodeText(await readFile(path));
   } catch (error) {
     if (isRecord(error) && error['code'] === 'ENOENT') return undefined;
     throw error;

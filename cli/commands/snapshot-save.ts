@@ -1,6 +1,8 @@
 // `frontdesk snapshot save` fetches a snapshot through the API port or the etcd API.
-import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
+import { findPemLayoutError } from '../../apiserver/pki/pem-file.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
 import { formatBytes } from '../../runtime/text/format-bytes.js';
 import { printable } from '../../runtime/text/sanitize.js';
@@ -126,7 +128,7 @@ async function fetchFromEtcdApi(
     throw new UsageError(
       'a snapshot is taken from one server: specify exactly one URL in --endpoints',
     );
-  const tls = readTlsFiles(flags);
+  const tls = await readTlsFiles(flags);
   const user = parseCredentials(flags);
   const options = { endpoints: [endpoint], ...(tls && { tls }), ...(user && { user }) };
   await write(fetchSnapshot(options, onWarning)).catch((error: unknown) => {
@@ -137,16 +139,26 @@ async function fetchFromEtcdApi(
   });
 }
 
-function readTlsFiles(flags: SaveFlags): { ca?: Buffer; cert?: Buffer; key?: Buffer } | undefined {
+async function readTlsFiles(
+  flags: SaveFlags,
+): Promise<{ ca?: Buffer; cert?: Buffer; key?: Buffer } | undefined> {
   const { cacert, cert, key } = flags;
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError('--cert and --key must be used together');
   if (cacert === undefined && cert === undefined) return undefined;
   return {
-    ...(cacert !== undefined && { ca: readFileSync(cacert) }),
-    ...(cert !== undefined && { cert: readFileSync(cert) }),
-    ...(key !== undefined && { key: readFileSync(key) }),
+    ...(cacert !== undefined && { ca: await readPemFile('cacert', cacert) }),
+    ...(cert !== undefined && { cert: await readPemFile('cert', cert) }),
+    ...(key !== undefined && { key: await readPemFile('key', key) }),
   };
+}
+
+async function readPemFile(flag: string, path: string): Promise<Buffer> {
+  const text = await readSettingsText(path);
+  const layoutError = findPemLayoutError(text);
+  if (layoutError !== undefined)
+    throw new UsageError(`--${flag} ${path} is not PEM: ${layoutError}`);
+  return Buffer.from(text);
 }
 
 /** Accepts `--user name:password`, or `--user name` with --password. */

@@ -197,6 +197,8 @@ const contentAbove = (lines: readonly string[], index: number): number =>
 
 /** Yields the guesses for an error at the line with the index `failed`, the likeliest first. */
 export function* guessRepairs(lines: readonly string[], failed: number): Generator<Repair> {
+  // The line is in UTF-16, which the parser's own message explains.
+  if (lines[failed]?.includes('\0')) return;
   const previous = contentAbove(lines, failed);
   const text = findUnindentedText(lines, failed);
   if (text !== undefined) yield indentText(lines, text);

@@ -339,8 +339,19 @@ class DialectRewriter {
 
   #rejectMissingColon(): void {
     if (!this.#isKeyRequired) return;
+    // Lines that were appended in UTF-16 fail here first.
+    this.#rejectControlCharacters();
     const reason = "could not find expected ':' followed by a space";
-    throw this.#error(this.#keyStart, reason + this.#nonBreakingSpaceHint());
+    const hints = this.#nonBreakingSpaceHint() + this.#wrappedLineHint();
+    throw this.#error(this.#keyStart, reason + hints);
+  }
+
+  /** A copy from a terminal breaks a long Base64 value, such as a kubeconfig's, into lines. */
+  #wrappedLineHint(): string {
+    const before = this.#text.slice(Math.max(0, this.#keyStart - 33), this.#keyStart);
+    return /^[A-Za-z0-9+/]{32}\n$/.test(before)
+      ? '; if a long value was wrapped, join this line to the previous one'
+      : '';
   }
 
   /** Text from a web page can have U+00A0 after a colon, which only fails on a later line. */
@@ -355,7 +366,10 @@ class DialectRewriter {
     const found = controlCharacter.exec(this.#text.slice(0, this.#offset));
     if (found === null) return;
     const code = found[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
-    const hint = found[0] === '\0' ? '; if the file is UTF-16, it needs a byte order mark' : '';
+    const hint =
+      found[0] === '\0'
+        ? '; if the file is UTF-16, it needs a byte order mark, and must be UTF-16 throughout'
+        : '';
     throw this.#error(found.index, `control characters are not allowed (U+${code})${hint}`);
   }
 

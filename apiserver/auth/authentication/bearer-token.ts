@@ -64,14 +64,12 @@ const digest = (token: string): string => hash('sha256', token, 'base64');
 /** @throws Error with the line number if a line is invalid. */
 export function parseTokenFile(text: string): Map<string, UserInfo> {
   const users = new Map<string, UserInfo>();
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
+  for (const [index, line] of text.split(/\r*\n|\r/).entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue;
-    const [token = '', name = '', uid, groups = ''] = csvFields(line);
-    if (uid === undefined) {
-      throw new Error(
-        `line ${index + 1}: expected at least 3 columns (token, user name, user uid)`,
-      );
-    }
+    const fields = csvFields(line);
+    const error = findLineError(line, fields);
+    if (error !== undefined) throw new Error(`line ${index + 1}: ${error}`);
+    const [token = '', name = '', uid = '', groups = ''] = fields ?? [];
     if (token === '') continue;
     const groupNames = groups
       .split(',')
@@ -82,13 +80,29 @@ export function parseTokenFile(text: string): Map<string, UserInfo> {
   return users;
 }
 
-/** Splits one line into RFC 4180 fields. A doubled quote inside quotes is a literal quote. */
-function csvFields(line: string): string[] {
+/** The messages do not quote the line, because it has a token. */
+function findLineError(line: string, fields: readonly string[] | undefined): string | undefined {
+  if (line.includes('\0'))
+    return "it is UTF-16, as Windows PowerShell's >> writes it; save the whole file as UTF-8";
+  if (line.includes('\ufffd')) return 'invalid UTF-8; save the file as UTF-8';
+  if (fields === undefined) return 'a quote is not closed, or text follows the closing quote';
+  const [token, name, uid] = fields;
+  if (uid === undefined)
+    return 'expected at least 3 columns (token, user name, user uid), separated by commas';
+  // A spreadsheet exports a title as "Title,,,", which would otherwise be a valid token.
+  return token !== '' && name === '' ? 'the user name is empty' : undefined;
+}
+
+/**
+ * Splits one line into RFC 4180 fields, or returns undefined if its quotes are wrong. A doubled quote
+ * inside quotes is a literal quote.
+ */
+function csvFields(line: string): string[] | undefined {
   const fields: string[] = [];
-  const field = /\s*(?:"((?:[^"]|"")*)"|([^,]*))(,|$)/y;
+  const field = /\s*(?:"((?:[^"]|"")*)"\s*|(?![\s"])([^,]*))(,|$)/y;
   for (;;) {
     const match = field.exec(line);
-    if (match === null) return fields;
+    if (match === null) return undefined;
     const [, quoted, plain = '', separator] = match;
     fields.push(quoted === undefined ? plain.trim() : quoted.replaceAll('""', '"'));
     if (separator !== ',') return fields;

@@ -1,9 +1,10 @@
 // Reads the token, CA and certificate files that flags name. An invalid file causes a UsageError.
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
+import { findPemLayoutError, parsePrivateKey } from '../../../apiserver/pki/pem-file.js';
 import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.js';
 import {
   parseTokenFile,
@@ -11,7 +12,7 @@ import {
 } from '../../../apiserver/auth/authentication/bearer-token.js';
 import { UsageError, type Config } from '../../flags/config.js';
 import type { KeyPairFiles } from '../../flags/proxy-flags.js';
-import { readFlagFile, readFlagFileText } from '../flag-files.js';
+import { readFlagFile } from '../flag-files.js';
 
 /** The current contents of the files. rotation.ts reloads CAs and certificates when they change. */
 export interface Credentials {
@@ -51,7 +52,7 @@ export async function readCredentials(config: Config): Promise<MutableCredential
       readFlagFile('requestheader-client-ca-file', frontProxy.caFile, checkCertificate),
     servingFiles &&
       readFlagFile(servingCertFlag(config), servingFiles.certificate, checkCertificate),
-    servingFiles && readFlagFileText(servingKeyFlag(config), servingFiles.key),
+    servingFiles && readFlagFile(servingKeyFlag(config), servingFiles.key, checkKey),
   ]);
   return {
     tokens,
@@ -76,13 +77,14 @@ export async function readKeyPair(
   return readFlagFile(key.flag, key.path, (text) => parseKeyPair([pem, text]), read);
 }
 
-const encryptedKeyHeader = /^(?:-----BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED)/m;
+export function checkKey(pem: string): string {
+  parsePrivateKey(pem);
+  return pem;
+}
 
 /** Throws if the key does not match, which happens while only one file has been replaced. */
 export function parseKeyPair([certificate = '', key = '']: readonly string[]): KeyPair {
-  if (encryptedKeyHeader.test(key))
-    throw new Error('the private key is encrypted with a passphrase; decrypt it with openssl pkey');
-  if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
+  if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(parsePrivateKey(key)))
     throw new Error('the private key does not match the certificate');
   // OpenSSL also rejects a weak key, which must not replace one that works.
   createSecureContext({ cert: certificate, key, ca: [] });
@@ -126,6 +128,8 @@ const servingKeyFlag = ({ servingFiles }: Config): string =>
  * could not be identified.
  */
 export function checkCertificate(pem: string): string {
+  const layoutError = findPemLayoutError(pem);
+  if (layoutError !== undefined) throw new Error(`no PEM certificate in it: ${layoutError}`);
   let count: number;
   try {
     count = parsePemCertificates(pem).length;
@@ -133,8 +137,10 @@ export function checkCertificate(pem: string): string {
     throw new Error('a certificate in it cannot be read', { cause });
   }
   if (count === 0) throw new Error('no PEM certificate in it');
-  // Windows PowerShell appends to a file in UTF-16, which puts a NUL after each character.
-  const begunCount = pem.replaceAll('\0', '').match(/^-----BEGIN CERTIFICATE-----/gm)?.length ?? 0;
+  // Windows PowerShell writes and appends UTF-16, so a bundle can mix that with ASCII in either order.
+  // Without their NULs, the UTF-16 bytes of the decoded text spell both parts.
+  const ascii = Buffer.from(pem, 'utf16le').toString('latin1').replaceAll('\0', '');
+  const begunCount = ascii.match(/^-----BEGIN CERTIFICATE-----/gm)?.length ?? 0;
   if (begunCount > count)
     throw new Error('a certificate in it is incomplete, or has another text encoding');
   return pem;

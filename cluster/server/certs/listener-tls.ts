@@ -12,8 +12,8 @@ import type { TlsFiles } from '../../flags/member-config.js';
 import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.js';
 import { systemTimeMs } from '../../../runtime/time/clock.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
-import { flagFileError, readFlagFile, readFlagFileText } from '../flag-files.js';
-import { checkCertificate } from './credential-files.js';
+import { flagFileError, readFlagFile } from '../flag-files.js';
+import { checkCertificate, checkKey } from './credential-files.js';
 import { readTlsRules } from './peer-verification.js';
 import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
 
@@ -85,15 +85,9 @@ export async function readKeyPair(
 ): Promise<KeyPair> {
   const [certificatePem, keyPem] = await Promise.all([
     readFlagFile(`${prefix}cert-file`, certificate, checkCertificate),
-    readFlagFileText(`${prefix}key-file`, key),
+    readFlagFile(`${prefix}key-file`, key, checkKey),
   ]);
-  let isMatching: boolean;
-  try {
-    isMatching = new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(keyPem));
-  } catch {
-    throw new UsageError(`--${prefix}key-file ${key}: no PEM key in it`);
-  }
-  if (!isMatching) {
+  if (!new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(keyPem))) {
     throw new UsageError(`--${prefix}key-file ${key}: not the key of --${prefix}cert-file`);
   }
   try {

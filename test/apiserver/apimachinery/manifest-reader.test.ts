@@ -60,6 +60,14 @@ describe('readManifests', () => {
     [`${yaml('a')}${bom}---\n${yaml('b')}`, 'f, document 1, line 5: found a byte order mark'],
     [`---\n# c\n${bom}${yaml('a')}`, 'apiVersion not set (its key contains a BOM'],
     [utf16(yaml('a')), 'if the file is UTF-16, it needs a byte order mark'],
+    [
+      Buffer.concat([Buffer.from(yaml('a')), utf16(`---\r\n${yaml('b')}`)]),
+      'line 5: control characters are not allowed (U+0000); if the file is UTF-16',
+    ],
+    [
+      `${yaml('a')}ca: ${'TUlJ'.repeat(18)}\nTUlJ\nb: 1`,
+      'if a long value was wrapped, join this line',
+    ],
     [latin1(`\xef\xbb\xbf${yaml('ü')}`), 'f, line 4: invalid UTF-8; if the file is Latin-1'],
     [`${json('a')}\n${json('b')}\n---\n`, "f, document 3, line 3: invalid character '-'"],
     ['{\n"a": 1\n"b": 2}', `f, document 1, line 3: invalid character '"' after object key:value`],

@@ -161,6 +161,12 @@ describe('the range covers the bad value', () => {
   });
 });
 
+it('a document that was appended in UTF-16 is reported as such', () => {
+  const text = object('ConfigMap', 'data: {}\n');
+  const appended = Buffer.from(`---\r\n${text}`, 'utf16le').toString();
+  expect(check(text + appended)).toMatchObject([{ message: expect.stringContaining('U+0000') }]);
+});
+
 describe('excerpts', () => {
   it('align the mark after wide characters, and escape control characters', () => {
     const [diagnostic] = check(object('ConfigMap', 'data: {a: 日本, "\\e": b}'));

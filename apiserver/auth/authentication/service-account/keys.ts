@@ -1,6 +1,7 @@
 // Keys for ServiceAccount tokens. A key's ID is the digest of its public key. The key determines
 // the algorithm; a token's `alg` header is never trusted.
-import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import { createHash, createPublicKey, type KeyObject } from 'node:crypto';
+import { findPemLayoutError, parsePrivateKey } from '../../../pki/pem-file.js';
 
 export interface ServiceAccountKey {
   /** The `kid`: the SHA-256 digest of the SubjectPublicKeyInfo, as in kube-apiserver. */
@@ -37,7 +38,7 @@ export function toServiceAccountKey(publicKey: KeyObject): ServiceAccountKey {
 
 /** @throws Error if the PEM data is not a supported private key. */
 export function parseSigningKey(pem: string): SigningKey {
-  const privateKey = createPrivateKey(pem);
+  const privateKey = parsePrivateKey(pem);
   return { ...toServiceAccountKey(createPublicKey(privateKey)), privateKey };
 }
 
@@ -48,6 +49,8 @@ const pemBlockPattern = /-----BEGIN ([A-Z0-9 ]+)-----[^-]+-----END \1-----/g;
  * @throws Error if there are none.
  */
 export function parseServiceAccountKeys(pem: string): readonly ServiceAccountKey[] {
+  const layoutError = findPemLayoutError(pem);
+  if (layoutError !== undefined) throw new Error(`no PEM key found: ${layoutError}`);
   const keys = [...pem.matchAll(pemBlockPattern)]
     .filter(([, label]) => label !== 'EC PARAMETERS')
     .map(([block]) => toServiceAccountKey(createPublicKey(block)));

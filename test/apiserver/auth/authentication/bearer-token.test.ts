@@ -27,6 +27,25 @@ describe('a token file', () => {
     expect(() => parseTokenFile('a,b,c\ntoken,user\n')).toThrow('line 2');
   });
 
+  it.each([' \r\n', '\r\r\n', '\r'])('keeps the quoted groups before the line end %j', (end) => {
+    const users = parseTokenFile(`a,anna,1,"dev,ops"${end}b,bob,2,"ops"${end}`);
+    expect([...users.values()].map(({ groups }) => groups)).toEqual([
+      ['dev', 'ops', 'system:authenticated'],
+      ['ops', 'system:authenticated'],
+    ]);
+  });
+
+  it.each([
+    ['b,bob,2, "dev,ops', 'a quote is not closed'],
+    ['b,bob,2,"dev"ops', 'a quote is not closed, or text follows'],
+    ['Tokens,,,', 'the user name is empty'],
+    ['b;bob;2', 'expected at least 3 columns (token, user name, user uid), separated by commas'],
+    [Buffer.from('b,bob,2\r\n', 'utf16le').toString(), 'it is UTF-16'],
+    [Buffer.from('b,zoë,2', 'latin1').toString(), 'invalid UTF-8'],
+  ])('is rejected with the cause for the line %j', (line, cause) => {
+    expect(() => parseTokenFile(`a,anna,1\n${line}`)).toThrow(`line 2: ${cause}`);
+  });
+
   it('ignores a line with an empty token', () => {
     expect(parseTokenFile(',user,1\n').size).toBe(0);
   });

@@ -291,7 +291,7 @@ it('fails startup if the webhook kubeconfig is invalid', async () => {
     const error: unknown = await TestServer.start([flag]).catch((reason: unknown) => reason);
     return error instanceof Error ? error.message : '';
   };
-  expect(await messageFor('kind: Config')).toContain('current-context is not set');
+  expect(await messageFor('kind: Config')).toContain('there is no cluster; is the file empty?');
   const plain = `current-context: a
 contexts: [{ name: a, context: { cluster: a } }]
 clusters: [{ name: a, cluster: { server: 'http://a' } }]`;

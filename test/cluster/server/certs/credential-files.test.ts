@@ -21,6 +21,11 @@ it.each([
   expect(() => checkCertificate(`${certificate}\n${second}`)).toThrow('is incomplete, or has');
 });
 
+it('checkCertificate rejects a UTF-16 bundle to which a certificate was appended in ASCII', () => {
+  const bytes = Buffer.concat([Buffer.from(certificate, 'utf16le'), Buffer.from(certificate)]);
+  expect(() => checkCertificate(bytes.toString('utf16le'))).toThrow('has another text encoding');
+});
+
 it.each(['pkcs8', 'sec1'] as const)('parseKeyPair names the passphrase of a %s key', (type) => {
   const options = { type, format: 'pem', cipher: 'aes-256-cbc', passphrase: 'abcd' } as const;
   const encrypted = createPrivateKey(key).export(options).toString();
