@@ -2,7 +2,6 @@
 // The flags are defined in server-flags.ts.
 import { join } from 'node:path';
 import { isIgnoredGate, releaseWithGates } from './feature-gates.js';
-import { servesHttp2ByDefault } from './http2-default.js';
 import {
   envVariableName,
   requireFlag,
@@ -163,10 +162,7 @@ export interface ExitWith {
 const defaultMaxHttp2Streams = 500;
 
 function maxHttp2Streams(values: FlagValues<typeof flags>): number {
-  const isDisabled =
-    values['disable-http2-serving'] ??
-    !servesHttp2ByDefault(requireFlag(values, 'bind-address'), process.versions.node);
-  if (isDisabled) return 0;
+  if (requireFlag(values, 'disable-http2-serving')) return 0;
   return requireFlag(values, 'http2-max-streams-per-connection') || defaultMaxHttp2Streams;
 }
 

@@ -146,8 +146,8 @@ export const flags = {
   },
   'disable-http2-serving': {
     value: 'BOOL',
-    default: undefined,
-    help: 'Serve only HTTP/1.1. Default: false, but true on Node.js before 24 unless --bind-address is a loopback address.',
+    default: 'false',
+    help: 'Serve only HTTP/1.1.',
     parse: boolean,
   },
   'http2-max-streams-per-connection': {

@@ -1,7 +1,7 @@
 // The rules of `serve` for the peer and etcd ports, which give access to all data without Kubernetes
 // authorization. `frontdesk etcd` keeps etcd's rules instead.
 import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { loopbackAddress } from './http2-default.js';
+import { loopbackAddress } from './loopback-address.js';
 import { hostAndPort, isSecure, isSocketFile } from './parser/url-parsers.js';
 import type { clusterFlags, etcdApiFlags } from './store-flags.js';
 

@@ -29,10 +29,6 @@ it('kubectl creates, waits for, gets and deletes an object over HTTP/2', async (
 });
 
 it('kubectl --as with a trailing space is not ignored', async () => {
-  const keepsPaddedHeaders =
-    process.versions.node.localeCompare('24.2', 'en', { numeric: true }) >= 0;
   const { stderr } = await kubectl.run(['get', 'namespaces', '--as', 'bob ']);
-  expect(stderr).toContain(
-    keepsPaddedHeaders ? 'User "bob " cannot list' : 'whitespace around its value',
-  );
+  expect(stderr).toContain('User "bob " cannot list');
 });

@@ -1,8 +1,8 @@
 // Detects the request headers that Node.js drops from an HTTP/2 request without an error.
 //
-// Node.js drops a header with a control character, and before 24.2 also one whose value starts or
-// ends with whitespace. Without its Impersonate-User, a request would run with the caller's own
-// permissions. So the fields of each header block are counted, and compared with those delivered.
+// Node.js drops a header with an invalid name or a control character. Without its Impersonate-User,
+// a request would run with the caller's own permissions. So the fields of each header block are
+// counted, and compared with those delivered.
 // Counting needs only HPACK's framing (RFC 7541, section 6), and no Huffman decoding. nghttp2 reads
 // the same bytes, and closes the connection if they are malformed.
 
@@ -12,11 +12,6 @@ const frameTypes = { headers: 0x1, continuation: 0x9 } as const;
 const frameFlags = { endHeaders: 0x4, padded: 0x8, priority: 0x20 } as const;
 const priorityBytes = 5;
 
-const staticTableLength = 61;
-const userAgentIndex = 58;
-/** The dynamic table has 4,096 bytes, and an entry takes at least 32. */
-const maxDynamicEntries = 128;
-
 /** nghttp2 accepts only half as many frames in one header block. */
 const maxFragments = 18;
 /** This exceeds the number of requests that fit into the buffers between the socket and nghttp2. */
@@ -24,15 +19,10 @@ const maxPendingStreams = 10_000;
 
 const noBytes: Buffer = Buffer.alloc(0);
 
-interface FieldCount {
-  all: number;
-  userAgents: number;
-}
-
 /** One instance serves one connection. */
 export class DroppedHeaderDetector {
   readonly #counter = new FieldCounter();
-  readonly #countsByStream = new Map<number, FieldCount>();
+  readonly #countsByStream = new Map<number, number>();
   #lastStreamId = 0;
   /** The rest of the preface, or of a frame without headers. */
   #bytesToSkip = prefaceBytes;
@@ -57,10 +47,7 @@ export class DroppedHeaderDetector {
     this.#incompleteFrame = at < bytes.length ? bytes.subarray(at) : noBytes;
   }
 
-  /**
-   * Returns true if `rawHeaders` lacks a header that the client sent. A lost User-Agent is
-   * tolerated, because it decides nothing and kube-apiserver accepts one that ends with a space.
-   */
+  /** Returns true if `rawHeaders` lacks a header that the client sent. */
   hasDropped(streamId: number, rawHeaders: readonly string[]): boolean {
     const sent = this.#countsByStream.get(streamId);
     // The session delivers streams in order, and skips those that it refuses.
@@ -68,10 +55,7 @@ export class DroppedHeaderDetector {
       if (id > streamId) break;
       this.#countsByStream.delete(id);
     }
-    if (sent === undefined) return true;
-    const droppedCount = sent.all - rawHeaders.length / 2;
-    if (droppedCount === 0) return false;
-    return droppedCount !== sent.userAgents || rawHeaders.includes('user-agent');
+    return sent !== rawHeaders.length / 2;
   }
 
   #readFrame(frame: Buffer): void {
@@ -98,18 +82,13 @@ function fragmentOf(frame: Buffer): Buffer {
 }
 
 class FieldCounter {
-  /**
-   * Says for each entry of the dynamic table, newest first, whether it is a User-Agent. An eviction
-   * changes no other entry's index, so it need not be followed.
-   */
-  readonly #dynamicTable: boolean[] = [];
   #block = noBytes;
   #at = 0;
 
-  count(block: Buffer): FieldCount {
+  count(block: Buffer): number {
     this.#block = block;
     this.#at = 0;
-    const count = { all: 0, userAgents: 0 };
+    let count = 0;
     while (this.#at < block.length) {
       const first = block.readUInt8(this.#at);
       const isTableSizeUpdate = first >> 5 === 0b001;
@@ -117,30 +96,23 @@ class FieldCounter {
         this.#readInteger(5);
         continue;
       }
-      count.all++;
-      if (this.#readField(first)) count.userAgents++;
+      count++;
+      this.#skipField(first);
     }
     this.#block = noBytes;
     return count;
   }
 
-  /** Returns true if the field's index shows that it is a User-Agent. */
-  #readField(first: number): boolean {
+  #skipField(first: number): void {
     const isIndexed = first >> 7 === 0b1;
-    if (isIndexed) return this.#isUserAgent(this.#readInteger(7));
+    if (isIndexed) {
+      this.#readInteger(7);
+      return;
+    }
     const joinsTable = first >> 6 === 0b01;
     const nameIndex = this.#readInteger(joinsTable ? 6 : 4);
     if (nameIndex === 0) this.#skipString();
     this.#skipString();
-    const isUserAgent = this.#isUserAgent(nameIndex);
-    if (joinsTable) this.#dynamicTable.unshift(isUserAgent);
-    if (this.#dynamicTable.length > maxDynamicEntries) this.#dynamicTable.pop();
-    return isUserAgent;
-  }
-
-  #isUserAgent(index: number): boolean {
-    if (index <= staticTableLength) return index === userAgentIndex;
-    return this.#dynamicTable[index - staticTableLength - 1] === true;
   }
 
   #skipString(): void {

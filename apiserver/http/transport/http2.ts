@@ -34,14 +34,8 @@ export interface Http2Limits extends ConnectionLimits {
   readonly idleTimeoutMs: number;
 }
 
-/**
- * With this option, Node.js delivers a header with whitespace around its value, as Go does. Before
- * 24.2 it lacks the option, and such a request is rejected.
- */
-const keepsPaddedHeaders = { strictFieldWhitespaceValidation: false };
-
 const droppedHeaderMessage =
-  'a request header has whitespace around its value, or a control character; check the token, the values of --as and --as-group, and any header that you add';
+  'a request header has an invalid name or a control character; check the token, the values of --as and --as-group, and any header that you add';
 
 export type RequestListener = (
   request: HttpRequest,
@@ -130,7 +124,8 @@ export class Http2Connections {
       detector.read(chunk);
     });
     const session = performServerHandshake(bridgeSocket(socket), {
-      ...keepsPaddedHeaders,
+      // Node.js then delivers a header with whitespace around its value, as Go does.
+      strictFieldWhitespaceValidation: false,
       maxSessionMemory: maxSessionMemoryMb,
       // Each response has its own Audit-Id, so a table would hold 14 KiB of headers that never recur.
       maxDeflateDynamicTableSize: 0,
@@ -191,7 +186,7 @@ export class Http2Connections {
     connection.openStreams++;
     this.#openStreams++;
     stream.on('close', () => {
-      // Node.js 24 keeps a closed stream until a full garbage collection, but need not keep its request.
+      // Node.js keeps a closed stream until a full garbage collection, but need not keep its request.
       stream.removeAllListeners().on('error', ignore);
       connection.openStreams--;
       this.#openStreams--;

@@ -5,7 +5,7 @@ import type { FailureLog } from '../../../apiserver/http/filters/error-to-status
 import { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
 import { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.js';
 import type { Config } from '../../flags/config.js';
-import { loopbackAddress } from '../../flags/http2-default.js';
+import { loopbackAddress } from '../../flags/loopback-address.js';
 import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
 import type { Pki } from '../../../apiserver/pki/pki.js';
 import type { ApiDeps } from '../../../apiserver/api-deps.js';

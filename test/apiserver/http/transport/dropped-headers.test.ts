@@ -49,19 +49,6 @@ it.each([1, 2, 7, 10, Infinity])('counts the fields of each request in chunks of
   }
 });
 
-it('tolerates only the loss of a User-Agent, also of one in the dynamic table', () => {
-  const detector = detectorAfter([
-    frame(1, 0x4, 1, '82', '7a026120', '4001610162'),
-    ...[3, 5, 7].map((id) => frame(1, 0x4, id, '82bfbe')),
-    frame(1, 0x4, 9, '82be'),
-  ]);
-  expect(detector.hasDropped(1, delivered(2))).toBe(false);
-  expect(detector.hasDropped(3, delivered(2))).toBe(false);
-  expect(detector.hasDropped(5, delivered(1))).toBe(true);
-  expect(detector.hasDropped(7, [...delivered(1), 'user-agent', 'a'])).toBe(true);
-  expect(detector.hasDropped(9, delivered(1))).toBe(true);
-});
-
 it.each(['ff'.repeat(2000), '407f', `00${'ff'.repeat(200)}00`, '40'])(
   'reaches the end of the malformed block %#',
   (block) => {
@@ -69,8 +56,8 @@ it.each(['ff'.repeat(2000), '407f', `00${'ff'.repeat(200)}00`, '40'])(
   },
 );
 
-it('a server refuses a request with a padded identity, and keeps the connection', async () => {
-  const server = await TestServer.start(['--disable-http2-serving=false']);
+it('a server refuses a request with a padded or invalid identity, and keeps the connection', async () => {
+  const server = await TestServer.start();
   const client = await Http2Client.connect(server);
   onTestFinished(() => {
     client.close();
@@ -78,10 +65,12 @@ it('a server refuses a request with a padded identity, and keeps the connection'
   });
   const codeOf = async (headers, method = 'GET') =>
     (await client.request(configmaps, { method, headers })).code;
-  for (const user of ['bob ', ' bob', 'bob\t', 'bob\u0001'])
-    for (const method of ['GET', 'HEAD', 'DELETE'])
-      expect([400, 403]).toContain(await codeOf({ 'impersonate-user': user }, method));
+  for (const method of ['GET', 'HEAD', 'DELETE']) {
+    for (const user of ['bob ', ' bob', 'bob\t'])
+      expect(await codeOf({ 'impersonate-user': user }, method)).toBe(403);
+    expect(await codeOf({ 'impersonate-user': 'bob\u0001' }, method)).toBe(400);
+  }
   const large = { 'x-large': '#'.repeat(30_000) };
-  for (const headers of [{}, { 'user-agent': 'a ' }, { 'user-agent': 'a ' }, large])
+  for (const headers of [{}, { 'user-agent': 'a ' }, large])
     expect(await codeOf(headers)).toBe(200);
 });
