@@ -8,7 +8,6 @@
 //   counts that object once.
 import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { isError } from '../../client/diagnostics/problem.js';
-import { groupBy } from '../../runtime/collections/collections.js';
 import type { Inputs } from './collect-inputs.js';
 import type { Decisions } from './findings/filters.js';
 import type { RunFacts } from './findings/run-facts.js';
@@ -29,7 +28,7 @@ export function applyDecisions(
   { isExcluded }: Inputs,
   runFacts: RunFacts,
 ): Results {
-  const reportedByInput = groupBy(reported, ({ input }) => input);
+  const reportedByInput = Map.groupBy(reported, ({ input }) => input);
   // `endedBy` returns the findings that the named filters have taken out of the report.
   const inputsWithAccepted = new Set(endedBy('ignore', 'baseline').map(({ input }) => input));
   const templatedInputs = new Set(endedBy('preprocessed-template').map(({ input }) => input));
@@ -107,7 +106,7 @@ export function countResults(
   results: Results,
   { rootCount, unbuiltRootCount, deployed }: Inputs,
 ): Omit<ValidateCounts, 'ignoredDiagnostics'> {
-  const files = [...groupBy([...results], ([{ name }]) => name).values()];
+  const files = [...Map.groupBy([...results], ([{ name }]) => name).values()];
   const sum = (counter: Counter): number =>
     files.reduce((total, inputs) => total + countInFile(inputs, counter), 0);
   const chartCount = deployed.reduce((total, { charts }) => total + charts.size, 0);

@@ -1,6 +1,5 @@
 // Turns the programs that a run needed and could not start into errors of the run. A chart that is
 // skipped for lack of Helm may have any mistake, so the run must not pass.
-import { groupBy } from '../../runtime/collections/collections.js';
 import type { Renderer } from '../repository/model/not-rendered.js';
 
 export interface MissingRenderer {
@@ -17,7 +16,7 @@ const installPages: Readonly<Record<Renderer, string>> = {
 /** Returns one error for each program. */
 export function describeMissingPrograms(missing: readonly MissingRenderer[]): string[] {
   return Array.from(
-    groupBy(missing, ({ program }) => program),
+    Map.groupBy(missing, ({ program }) => program),
     ([program, all]) => {
       const [first = '', ...others] = [...new Set(all.map(({ subject }) => subject))].sort();
       const subjects = others.length === 0 ? first : `${first} and ${others.length} more`;

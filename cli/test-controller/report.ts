@@ -1,6 +1,6 @@
 // The text and JUnit forms of a sweep's report.
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
-import { append, groupBy } from '../../runtime/collections/collections.js';
+import { append } from '../../runtime/collections/collections.js';
 import { pluralize } from '../../runtime/text/pluralize.js';
 import { printable } from '../../runtime/text/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/run/evidence.js';
@@ -125,7 +125,7 @@ export const inconclusiveLines = (run: RunResult, limits = textLimits): string[]
 
 /** Runs with the same reason and details share one block. */
 function inconclusiveBlocks(runs: readonly RunResult[]): string[][] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     runs.filter(({ result }) => result === 'inconclusive'),
     ({ reason, details }) => JSON.stringify([reason, details]),
   );

@@ -5,7 +5,6 @@ import type {
   ValidateOptions,
   ValidateReport,
 } from '../../checkers/validate/types.js';
-import { groupBy } from '../../runtime/collections/collections.js';
 import { pluralize } from '../../runtime/text/pluralize.js';
 
 /** Reasons beyond these are counted together. */
@@ -38,7 +37,7 @@ export function summarizeNotRendered(
     cause === 'other' || (cause === 'remote' && explainsRemote)
       ? `, because ${reason}`
       : ` ${phrases[cause]}`;
-  const groups = [...groupBy(sources, (it) => it.type + phraseOf(it)).values()];
+  const groups = [...Map.groupBy(sources, (it) => it.type + phraseOf(it)).values()];
   groups.sort((a, b) => b.length - a.length);
   const lines = groups.slice(0, maxLines).flatMap(([first, ...others]) => {
     if (first === undefined) return [];

@@ -7,7 +7,6 @@ import type {
 } from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
 import { listWords } from '../../client/diagnostics/wording.js';
-import { groupBy } from '../../runtime/collections/collections.js';
 import { pluralize } from '../../runtime/text/pluralize.js';
 import { printable } from '../../runtime/text/sanitize.js';
 import type { Screen } from '../output/screen.js';
@@ -73,7 +72,7 @@ export const summarizeUnusedFiles = ({
   unlistedFiles = [],
   unusedValuesFiles = [],
 }: ValidateReport): string[] => [
-  ...[...groupBy(excusedFiles, (it) => it.delivery)].map(
+  ...[...Map.groupBy(excusedFiles, (it) => it.delivery)].map(
     ([delivery, all]) =>
       `missing fields that ${delivery} may add to ${listFirst(all.map((it) => it.file))}`,
   ),
@@ -96,7 +95,7 @@ export const uncheckedParts: Readonly<Record<UncheckedFile['cause'], string>> = 
 };
 
 export const summarizeUncheckedFiles = ({ uncheckedFiles = [] }: ValidateReport): string[] =>
-  [...groupBy(uncheckedFiles, (it) => it.cause)].map(
+  [...Map.groupBy(uncheckedFiles, (it) => it.cause)].map(
     ([cause, all]) => `${uncheckedParts[cause]}, in ${listFirst(all.map((it) => it.file))}`,
   );
 

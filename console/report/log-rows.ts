@@ -1,6 +1,5 @@
 // Merges a recording's requests and writes into one list, in which each write is under its request.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
-import { groupBy } from '../../runtime/collections/collections.js';
 import { nameOf, type RecordedWrite, type Recording } from './recording.js';
 
 export interface RequestWithWrites {
@@ -16,7 +15,7 @@ const maxSearchedRevisions = 1000;
 
 /** Returns the rows in the order of time. */
 export function mergeWrites(recording: Recording): RequestWithWrites[] {
-  const unclaimed: UnclaimedWrites = groupBy(recording.writes, (write) => write.revision);
+  const unclaimed: UnclaimedWrites = Map.groupBy(recording.writes, (write) => write.revision);
   const requestRows = recording.requests.map((request) => ({
     request,
     writes: claimWrites(request, unclaimed),

@@ -1,4 +1,4 @@
-// Helpers for maps and lists. Map.groupBy needs Node.js 21.
+// Helpers for maps and lists.
 
 /** Adds the item to the list of its key. An item without a key is left out. */
 export function append<K, T>(lists: Map<K, T[]>, key: K | undefined, item: T): void {
@@ -6,16 +6,9 @@ export function append<K, T>(lists: Map<K, T[]>, key: K | undefined, item: T): v
   getOrCompute(lists, key, () => []).push(item);
 }
 
-/** Returns the items of each key, in the order of their first appearance. */
-export function groupBy<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const lists = new Map<K, T[]>();
-  for (const item of items) append(lists, keyOf(item), item);
-  return lists;
-}
-
 /** Keeps the first item with each key. */
 export const uniqueBy = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[] =>
-  [...groupBy(items, keyOf).values()].flatMap((same) => same.slice(0, 1));
+  [...Map.groupBy(items, keyOf).values()].flatMap((same) => same.slice(0, 1));
 
 /** Returns the first item with the highest score. */
 export function maxBy<T>(items: readonly T[], scoreOf: (item: T) => number): T | undefined {
@@ -23,7 +16,10 @@ export function maxBy<T>(items: readonly T[], scoreOf: (item: T) => number): T |
   return items[scores.indexOf(scores.reduce((a, b) => Math.max(a, b), -Infinity))];
 }
 
-/** Returns the value of a key, which is computed on its first use. */
+/**
+ * Returns the value of a key, which is computed on its first use. VS Code's runtime lacks
+ * `getOrInsertComputed` (see editors/README.md).
+ */
 export function getOrCompute<K, V>(
   map: Pick<Map<K, V>, 'has' | 'get'> & { set(key: K, value: V): unknown },
   key: K,

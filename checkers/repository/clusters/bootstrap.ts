@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupBy, maxBy } from '../../../runtime/collections/collections.js';
+import { maxBy } from '../../../runtime/collections/collections.js';
 import { isInside, leadsOut, resolveInside, resolveLinks, withParents } from '../files/root.js';
 import {
   parseFields,
@@ -96,6 +96,6 @@ export function findBootstrap(
     startFiles: new Set(starts.map(({ file }) => file)),
     syncNames: ['flux-system', ...syncs.flatMap((it) => selectString(it, 'name') || [])],
     syncedDirectories: [...new Set(syncedDirectories)],
-    publishedDirectory: maxBy([...groupBy(bases, (it) => it)], ([, uses]) => uses.length)?.[0],
+    publishedDirectory: maxBy([...Map.groupBy(bases, (it) => it)], ([, uses]) => uses.length)?.[0],
   };
 }

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { apiVersionOf, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
 import type { Capabilities } from '../model/chart.js';
 import { NotRendered } from '../model/not-rendered.js';
 import { matchApi, type Api } from './api-versions.js';
@@ -27,7 +27,7 @@ function discover(url: string, { kubeVersion = '', apiVersions }: Capabilities):
   const groupVersionOf = ({ group, version }: Api): string => apiVersionOf(group, version);
   if (path === '/apis') {
     const named = uniqueBy(apis, groupVersionOf).filter(({ group }) => group !== '');
-    const groups = [...groupBy(named, ({ group }) => group)].map(([name, members]) => ({
+    const groups = [...Map.groupBy(named, ({ group }) => group)].map(([name, members]) => ({
       name,
       versions: members.map((it) => ({ version: it.version, groupVersion: groupVersionOf(it) })),
     }));

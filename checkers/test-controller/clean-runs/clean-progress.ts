@@ -5,7 +5,7 @@
 //     Cause: Pod default/db-0 is Pending: …
 //     Try: Add a StorageClass fast with -f, …
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
 import type { Note } from '../../report.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';
@@ -163,7 +163,7 @@ function describeWork(
   const watched = [...listWatched(requests)].filter((name) => !alreadyWatched.has(name)).sort();
   const writes = requests.filter(({ changed }) => changed === true);
   // A server-side apply that creates an object is a patch with the code 201.
-  const byEffect = groupBy(writes, ({ verb, code }) =>
+  const byEffect = Map.groupBy(writes, ({ verb, code }) =>
     code === 201 ? 'created' : (pastTenses[verb] ?? 'updated'),
   );
   return [
@@ -174,7 +174,7 @@ function describeWork(
 }
 
 function countKinds(writes: readonly RequestRecord[]): string {
-  const byKind = groupBy(writes, ({ kind, subresource }) =>
+  const byKind = Map.groupBy(writes, ({ kind, subresource }) =>
     subresource === '' ? kind : `${kind}/${subresource}`,
   );
   return [...byKind]

@@ -1,7 +1,6 @@
 // Finds the errors that a controller reports: in its log, in a status, or in an Event.
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupBy } from '../../../runtime/collections/collections.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { isErrorLine, shapeOfLine } from '../run/evidence.js';
 import { isLive, literalKeyOf, type StepEnd } from './sign.js';
@@ -34,7 +33,7 @@ export function listRepeatedErrors(end: StepEnd): string[] {
   const errors = withoutPassedFailures(end).filter(
     (line) => isErrorLine(line) && !/has been modified|already exists/.test(line),
   );
-  return [...groupBy(errors, shapeOfLine)]
+  return [...Map.groupBy(errors, shapeOfLine)]
     .filter(([shape, lines]) => lines.length >= minRepeatedErrors && !harmlessShapes.has(shape))
     .filter(([shape]) => !hasErrorPassed(shape, end))
     .flatMap(([, lines]) => lines.slice(-1));

@@ -1,7 +1,6 @@
 // Declares a sign that a step is stuck, and the helpers that the functions which find signs share.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { writeVerbs } from '../../../cluster/test-controls/match.js';
-import { groupBy } from '../../../runtime/collections/collections.js';
 import { isKind } from '../../group-kind.js';
 import type { StepObservation } from '../compare/checkpoint.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';
@@ -49,7 +48,7 @@ const isDeniedLeaderLock = (request: RequestRecord): boolean =>
 /** Returns the last of each read that was sent more than once, and always ended with the code. */
 export function findRepeatedReads({ requests }: StepEnd, code: number): StepEnd['requests'] {
   const reads = requests.filter(({ verb }) => !writeVerbs.includes(verb));
-  return [...groupBy(reads, describeRequest).values()]
+  return [...Map.groupBy(reads, describeRequest).values()]
     .filter(
       (same) =>
         (same.length > 1 || same.some(isDeniedLeaderLock)) &&

@@ -2,7 +2,7 @@
 // may wait forever for a connection to its Pods, in which no container runs. The faults are then
 // tested against that failure, and "Passed" says little about the code that comes after it, so the
 // progress and the report say so.
-import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { describeStep, type Step } from '../model/scenario.js';
@@ -90,7 +90,7 @@ const labels: Readonly<Record<Sign['type'], string>> = {
 
 /** Returns the evidence of each sign, and the advice once after the signs that share it. */
 export const describeSigns = (...signs: Sign[]): string[] =>
-  [...groupBy(signs, ({ advice }) => advice)].flatMap(([advice, same]) => [
+  [...Map.groupBy(signs, ({ advice }) => advice)].flatMap(([advice, same]) => [
     ...same.map((sign) => `${labels[sign.type]}: ${sign.evidence}`),
     `Try: ${advice}`,
   ]);

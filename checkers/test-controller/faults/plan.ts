@@ -1,5 +1,4 @@
 // Asks each fault for its runs at each step, and decides in which order they start.
-import { groupBy } from '../../../runtime/collections/collections.js';
 import type { StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Expectation } from '../compare/expectation.js';
 import { kindInKey } from '../model/object-key.js';
@@ -55,13 +54,13 @@ export const targetsLaterWrite = ({ write }: PlannedRun): boolean =>
  */
 export function interleave(runs: readonly PlannedRun[], hasTimeBudget: boolean): PlannedRun[] {
   const crashes = runs.filter((planned) => planned.fault === crash && !isAtStart(planned));
-  const firstCrashes = [...groupBy(crashes, kindOf).values()].map(([first]) => first);
+  const firstCrashes = [...Map.groupBy(crashes, kindOf).values()].map(([first]) => first);
   const roundOf = (planned: PlannedRun, position: number): number => {
     if (position === 0 || (hasTimeBudget && firstCrashes.includes(planned))) return 0;
     if (planned.fault.isSlow === true) return hasTimeBudget ? 2 * runs.length + position : 1;
     return isAtStart(planned) ? runs.length + position : position;
   };
-  return [...groupBy(runs, ({ fault }) => fault).values()]
+  return [...Map.groupBy(runs, ({ fault }) => fault).values()]
     .flatMap((ofFault) =>
       orderByValue(ofFault).map((planned, position) => ({
         planned,
@@ -80,7 +79,7 @@ const kindOf = (planned: PlannedRun): string =>
 
 /** Puts the scenario's steps before the start, and one write of each kind before a second. */
 function orderByValue(runs: readonly PlannedRun[]): PlannedRun[] {
-  const byKind = groupBy(runs, kindOf);
+  const byKind = Map.groupBy(runs, kindOf);
   const positionOf = (planned: PlannedRun): number =>
     byKind.get(kindOf(planned))?.indexOf(planned) ?? 0;
   return runs.toSorted(

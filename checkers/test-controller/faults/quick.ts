@@ -1,5 +1,4 @@
 // Reduces a plan for --quick: one run of each class of near-duplicates, without the later steps.
-import { groupBy } from '../../../runtime/collections/collections.js';
 import type { Expectation } from '../compare/expectation.js';
 import type { Step } from '../model/scenario.js';
 import type { PlannedRun } from './fault.js';
@@ -14,7 +13,7 @@ export function reduceToQuickPlan(
   const candidates = plan.filter(
     (it) => it.notApplicable === undefined && it.isSampledOut !== true,
   );
-  const classes = groupBy(candidates.toSorted(byPreference), classOf);
+  const classes = Map.groupBy(candidates.toSorted(byPreference), classOf);
   // A command that changes no object is the user's own check, as of state outside the cluster.
   const lastCheckIndex = steps.findLastIndex(
     ({ action }, index) => action.type === 'run' && expectation.changedByStep(index).length === 0,

@@ -5,7 +5,7 @@
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { summarizeByCount } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { groupBy, uniqueBy } from '../../../runtime/collections/collections.js';
+import { uniqueBy } from '../../../runtime/collections/collections.js';
 import { matchesPattern } from '../../../runtime/text/wildcard.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';
 import type { Evidence } from '../model/types.js';
@@ -180,7 +180,7 @@ export function excerptRequests(
   // With one limit for all kinds, routine deletions of Pods could displace that of a claim.
   const firstOfEachKind = (some: Entries): Entries =>
     [
-      ...groupBy(distinct(some), ({ record: { verb, kind, subresource } }) =>
+      ...Map.groupBy(distinct(some), ({ record: { verb, kind, subresource } }) =>
         [verb, kind, subresource].join(' '),
       ).values(),
     ].flatMap((same) => same.slice(0, maxEarlierWritesPerKind));

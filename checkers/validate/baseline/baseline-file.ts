@@ -7,7 +7,6 @@ import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { diagnosticCodes } from '../../../client/diagnostics/codes.js';
-import { groupBy } from '../../../runtime/collections/collections.js';
 import { compareAscending } from '../../../runtime/collections/compare.js';
 import { didYouMean } from '../../../runtime/text/suggest.js';
 import { syncPath } from '../../../runtime/files/sync-path.js';
@@ -200,7 +199,7 @@ function formatEntry(entry: Entry): string {
  */
 export function applyUpdates(allUpdates: readonly BaselineUpdate[]): Baseline[] {
   return Array.from(
-    groupBy(allUpdates, ({ baseline }) => baseline.file),
+    Map.groupBy(allUpdates, ({ baseline }) => baseline.file),
     ([file, updates]) => {
       const removedKeys = new Set(updates.flatMap(({ removed }) => removed.map(keyOf)));
       const kept = updates

@@ -15,7 +15,6 @@
 // A "nameless" entry has no object name, so it fits many files and has stricter rules. Examples are
 // the entries for a chart's output, which record only a kind, and those for a failed build.
 import { dirname, resolve } from 'node:path';
-import { groupBy } from '../../../runtime/collections/collections.js';
 import { isRecord } from '../../../runtime/options/fields.js';
 import { isInWorkTree } from '../../repository/files/root.js';
 import { readText, SourceFiles, type SourceField } from '../../repository/files/source-files.js';
@@ -80,8 +79,8 @@ export function findMoves(
   unusedEntries: readonly Entry[],
   context: MoveContext,
 ): Map<FindingGroup, Entry> {
-  const entriesByMistake = groupBy(unusedEntries.filter(isInFile), mistakeKeyOf);
-  const groupsByMistake = groupBy(
+  const entriesByMistake = Map.groupBy(unusedEntries.filter(isInFile), mistakeKeyOf);
+  const groupsByMistake = Map.groupBy(
     groups.filter(({ id }) => isInFile(id)),
     ({ id }) => mistakeKeyOf(id),
   );
@@ -144,7 +143,7 @@ function pairBySimilarPath(
   for (const { keptPart, allowsNamelessEntry } of moveTypes) {
     if (candidates.length === 0 || pairs.size === groups.length) break;
     if (isNameless && !allowsNamelessEntry) continue;
-    const candidatesByKeptPart = groupBy(candidates, ({ entry }) => keptPart(entry, context));
+    const candidatesByKeptPart = Map.groupBy(candidates, ({ entry }) => keptPart(entry, context));
     for (const group of groups.filter((it) => !pairs.has(it))) {
       const fitting = (candidatesByKeptPart.get(keptPart(group.id, context)) ?? []).filter(
         ({ entry }) => mayFollow(entry, group, context),

@@ -6,7 +6,6 @@ import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { groupBy } from '../../../runtime/collections/collections.js';
 import type { SourceField } from '../../repository/files/source-files.js';
 import type { ChartRendering } from '../../repository/helm/render-chart.js';
 import type { OutdatedDependency } from '../../repository/model/chart.js';
@@ -28,7 +27,7 @@ export function findRepeatedObjects(
       getString(object, 'metadata', 'name') !== '' &&
       getString(object, 'metadata', 'annotations', 'helm.sh/hook') === '',
   );
-  const byIdentity = groupBy(installed, ({ object: { apiVersion, kind, metadata } }) =>
+  const byIdentity = Map.groupBy(installed, ({ object: { apiVersion, kind, metadata } }) =>
     [parseApiVersion(apiVersion).group, kind, metadata.namespace, metadata.name].join('/'),
   );
   const outlines = new ChartOutlines(run.chart);

@@ -17,7 +17,7 @@ import { basename, dirname, join } from 'node:path';
 import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { append, groupBy } from '../../../runtime/collections/collections.js';
+import { append } from '../../../runtime/collections/collections.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
 import { isInside } from '../../repository/files/root.js';
@@ -66,7 +66,7 @@ export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint
     ({ top, resources }) => !top.isComponent && resources.some((it) => deliveryFiles.has(it)),
   );
   const roles = new FileRoles();
-  const filesByRole = groupBy([...deliveryFiles], (file) => roles.of(file));
+  const filesByRole = Map.groupBy([...deliveryFiles], (file) => roles.of(file));
   return [
     ...synced,
     ...roots.map(toRootEntrypoint),
@@ -91,7 +91,7 @@ function listPlainDirectories(
   dataFiles: DataFiles,
 ): Entrypoint[] {
   const groupUnlisted = (paths: readonly string[]): Map<string, string[]> =>
-    groupBy(
+    Map.groupBy(
       paths.filter((file) => index?.treesByFile.has(file) !== true),
       dirname,
     );
@@ -164,7 +164,7 @@ export function chooseTopmost(
   const countReferrers = ({ directory, files }: Entrypoint): number =>
     gitOps.listFilesNaming(directory).filter((it) => candidateFiles.has(it) && !files.includes(it))
       .length;
-  const byReferrerCount = groupBy(candidates, countReferrers);
+  const byReferrerCount = Map.groupBy(candidates, countReferrers);
   return byReferrerCount.get(Math.min(...byReferrerCount.keys())) ?? [];
 }
 
@@ -178,7 +178,7 @@ export function listSharedSources({ gitOps }: Survey, sources: SourceFiles): Kub
     .flatMap((file) => readWrittenManifests(file, sources))
     .map(({ object }) => object)
     .filter((it) => it.kind === 'GitRepository' && isSet(it, 'spec', 'url'));
-  const byName = groupBy(gitRepositories, ({ metadata }) => metadata.name);
+  const byName = Map.groupBy(gitRepositories, ({ metadata }) => metadata.name);
   return [...byName.values()].flatMap((definitions) => {
     const urls = new Set(definitions.map((it) => getString(it, 'spec', 'url')));
     return urls.size === 1 ? definitions.slice(0, 1) : [];

@@ -23,12 +23,7 @@ import {
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import {
-  closureOf,
-  getOrCompute,
-  groupBy,
-  uniqueBy,
-} from '../../../runtime/collections/collections.js';
+import { closureOf, getOrCompute, uniqueBy } from '../../../runtime/collections/collections.js';
 import { describeObject } from '../../report.js';
 import { findStrings, readText } from '../../repository/files/source-files.js';
 import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-references.js';
@@ -265,7 +260,7 @@ const dataUsesByCluster = new WeakMap<Cluster, Map<string, Target[]>>();
 function listMoreOftenNamed(target: Target, cluster: Cluster): Target[] {
   const usesByObject = getOrCompute(dataUsesByCluster, cluster, () => {
     const targets = cluster.deliveries.flatMap(listReferences).map((it) => it.target);
-    return groupBy(targets.filter(isConfigMapOrSecret), describeObject);
+    return Map.groupBy(targets.filter(isConfigMapOrSecret), describeObject);
   });
   const ownCount = usesByObject.get(describeObject(target))?.length ?? 0;
   return [...usesByObject.values()]

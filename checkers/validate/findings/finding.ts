@@ -5,7 +5,7 @@
 // `listDiagnostics` turns them back into diagnostics, sorted and with each mistake only once.
 import { isError } from '../../../client/diagnostics/problem.js';
 import { compareAscending } from '../../../runtime/collections/compare.js';
-import { getOrCompute, groupBy } from '../../../runtime/collections/collections.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import type { Input, Results } from '../input.js';
 import type { Diagnostic, DiagnosticCode } from '../types.js';
 import type { Fact, FoundDiagnostic } from './facts.js';
@@ -84,7 +84,7 @@ export function groupByMistake(findings: readonly Finding[]): Finding[][] {
     const externalId = input.isExternal === true ? input.objectId : '';
     return [occurrence, key, externalId].join('\n');
   };
-  return [...groupBy(findings, identify).values()];
+  return [...Map.groupBy(findings, identify).values()];
 }
 
 /**

@@ -1,6 +1,5 @@
 // The one sentence above the picture. It is a pure function of an action and of the states before
 // and after it, so it cannot report a moment in between that the picture no longer shows.
-import { groupBy } from '../../../runtime/collections/collections.js';
 import { inflect } from '../../../runtime/text/pluralize.js';
 import type { LabMember, LabState, PendingMessage } from '../../lab/lab-state.js';
 import { findConflict, formatEntries } from '../view-model/raft-log.js';
@@ -52,7 +51,7 @@ function clauses<T>(
   keyOf: (item: T) => unknown,
   describe: (first: T, group: readonly T[]) => string,
 ): string {
-  const groups = [...groupBy(items, keyOf).values()];
+  const groups = [...Map.groupBy(items, keyOf).values()];
   return groups.flatMap((group) => group.slice(0, 1).map((it) => describe(it, group))).join('; ');
 }
 
@@ -262,7 +261,7 @@ const confirmations: Rule = (outcome) =>
   each(
     leadersOf(outcome).flatMap(({ name, progress, was }) => {
       const advanced = progress.filter(({ match }, n) => match > (was.progress[n]?.match ?? 0));
-      return [...groupBy(advanced, ({ match }) => match)].map(([match, group]) => ({
+      return [...Map.groupBy(advanced, ({ match }) => match)].map(([match, group]) => ({
         name,
         match,
         followers: group.map(({ member }) => member),
