@@ -5,7 +5,12 @@ import type { Config } from '../../flags/config.js';
 import type { ServerContext } from '../server-context.js';
 import type { StoredCluster } from '../stored-settings.js';
 import { writeAtStart } from './write-at-start.js';
-import { markEncryption, refuseEncryptedData, refuseRemovedKey } from './encrypted-data.js';
+import {
+  markEncryption,
+  refuseEncryptedData,
+  refuseRemovedKey,
+  refuseRemovedKeyAtReload,
+} from './encrypted-data.js';
 import { KeyAgreement } from './key-agreement.js';
 import { retryUntilStoreAvailable } from './read-retry-store.js';
 
@@ -21,6 +26,9 @@ export async function checkEncryption(
   { isNew }: StoredCluster,
 ): Promise<KeyAgreement | undefined> {
   const { store, encryption, sharedSettings, isExternal, clock, starting, log } = context;
+  encryption?.checkReloadsWith((reloaded) =>
+    refuseRemovedKeyAtReload(deps, store, encryption.summarize(), reloaded),
+  );
   if (!encryption && !isNew)
     await retryUntilStoreAvailable(() => refuseEncryptedData(deps), clock, starting);
   const canHaveOthers = sharedSettings !== undefined || isExternal;

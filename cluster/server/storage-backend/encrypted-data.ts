@@ -1,6 +1,6 @@
-// Keeps a server from starting without the keys of its encrypted data. It would fail every list of
-// those objects, and write new ones as plain text or with the wrong key. Its snapshots would also
-// displace the ones that carry the right key.
+// Keeps a server from starting or reloading without the keys of its encrypted data. It would fail
+// every list of those objects, and write new ones as plain text or with the wrong key. Its snapshots
+// would also displace the ones that carry the right key.
 //
 // A search of all values would double the reads of every start. So a server with the flag leaves a
 // marker with its keys' fingerprints, and the store is searched in full only if one of them is gone.
@@ -8,6 +8,7 @@
 // checks all Secrets and the first object of each other resource.
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import {
+  canReadAllWrites,
   hasOnlyIdentity,
   lacksKeyOf,
   type KeySummary,
@@ -20,12 +21,14 @@ import { decodeKey, encodeKey } from '../../../apiserver/storage/keys.js';
 import {
   BootstrapError,
   prefixEnd,
+  StoreError,
   type KeyValue,
   type KeyValueStore,
   type Op,
 } from '../../../store/index.js';
+import { RetryableReloadError } from '../file-watcher.js';
 import { createKeyToResource } from '../serving/key-to-resource.js';
-import type { Encryption } from './encryption.js';
+import type { EncryptionKeys } from './encryption.js';
 
 type StoreDeps = Pick<ApiDeps, 'store' | 'layout'>;
 
@@ -56,16 +59,56 @@ export async function markEncryption(deps: StoreDeps, keys: KeySummary | undefin
 export async function refuseRemovedKey(
   deps: ApiDeps,
   backend: KeyValueStore,
-  encryption: Encryption,
+  encryption: EncryptionKeys,
 ): Promise<void> {
   const keys = encryption.summarize();
   const previous = await readMarker(deps);
   if (previous === undefined || hasOnlyIdentity(keys) || !lacksKeyOf(keys, previous)) return;
-  const { root } = deps.layout;
-  const builtInResourceOf = createKeyToResource(deps.resources, deps.layout);
+  await searchUnreadable(deps, backend, encryption, (key) => {
+    throw createRefusal(key);
+  });
+}
+
+/**
+ * @param backend the store below the encryption layer.
+ * @throws Error if the reloaded keys lack one that is still needed.
+ */
+export async function refuseRemovedKeyAtReload(
+  deps: ApiDeps,
+  backend: KeyValueStore,
+  inUse: KeySummary,
+  reloaded: EncryptionKeys,
+): Promise<void> {
+  const keys = reloaded.summarize();
+  if (!lacksKeyOf(keys, inUse)) return;
+  const refuse = (reason: string): never => {
+    throw new Error(
+      `it lacks ${reason}. Put that key back, and follow "Change the keys" in docs/reference/security.md`,
+    );
+  };
+  // A search would miss the objects that are written while it runs.
+  if (!canReadAllWrites(keys, inUse)) refuse('the key with which this server writes');
+  await searchUnreadable(deps, backend, reloaded, (key) =>
+    refuse(`the key of stored objects, such as ${key}`),
+  ).catch((cause: unknown) => {
+    if (!(cause instanceof StoreError)) throw cause;
+    throw new RetryableReloadError('the stored objects cannot be read', { cause });
+  });
+}
+
+/** Calls `refuse` with the storage key of the first encrypted value that `keys` cannot decrypt. */
+async function searchUnreadable(
+  { layout, resources }: ApiDeps,
+  backend: KeyValueStore,
+  keys: EncryptionKeys,
+  refuse: (key: string) => never,
+): Promise<void> {
+  const { root } = layout;
+  const builtInResourceOf = createKeyToResource(resources, layout);
   const resourceOf = (key: string) => builtInResourceOf(key) ?? customResourceOf(key, root);
-  await loadKind(encryption.wrap(backend, resourceOf), `${root}/`, (kvs) => {
-    refuseAnyEncrypted(kvs.filter(({ value }) => isUndecryptable(value)));
+  await loadKind(keys.wrap(backend, resourceOf), `${root}/`, (kvs) => {
+    const unreadable = kvs.find(({ value }) => isUndecryptable(value) && isEncrypted(value));
+    if (unreadable) refuse(decodeKey(unreadable.key));
   });
 }
 

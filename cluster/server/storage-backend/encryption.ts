@@ -16,22 +16,29 @@ type EncryptionWrapper = (
   onKeysReloaded?: () => void,
 ) => KeyValueStore;
 
-export interface Encryption {
+export interface EncryptionKeys {
   readonly wrap: EncryptionWrapper;
   /**
    * Describes the file's keys, for the comparison between members. It ignores `reconfigure`, which
    * a lesson applies to a new member only after that has joined.
    */
   readonly summarize: () => KeySummary;
+}
+
+export interface Encryption extends EncryptionKeys {
   /** Returns the configuration in use, with its secrets. */
   readonly readText: () => string;
   /** From now on, `agreement` learns of reloaded keys before they are used, and can refuse writes. */
   readonly guardWith: (agreement: KeyAgreement) => void;
+  /** From now on, reloaded keys are not used if `check` rejects. */
+  readonly checkReloadsWith: (check: ReloadCheck) => void;
   /** Calls `listener` after each reload, once the new keys are in use. */
   readonly onReload: (listener: () => void) => void;
   /** Switches to another EncryptionConfiguration, as a reload of the file does. */
   readonly reconfigure: (text: string) => Promise<void>;
 }
+
+type ReloadCheck = (reloaded: EncryptionKeys) => Promise<void>;
 
 interface EncryptionDeps {
   readonly encryptionConfig?: string | undefined;
@@ -66,8 +73,14 @@ export async function openEncryption(
     for (const listener of listeners) listener();
   };
   let guard: KeyAgreement | undefined;
+  let checkReload: ReloadCheck | undefined;
   const reload = async (files: readonly string[]): Promise<typeof current> => {
     const reloaded = await read(files);
+    await checkReload?.({
+      wrap: (store, resourceOf) =>
+        new EncryptingStore(store, { keys: () => reloaded.keys, resourceOf }),
+      summarize: () => summarizeEncryptionConfig(reloaded.contents),
+    });
     await guard
       ?.changeKeys(summarizeEncryptionConfig(reloaded.contents))
       .catch((cause: unknown) => {
@@ -91,6 +104,9 @@ export async function openEncryption(
     readText: () => current.contents,
     guardWith: (agreement) => {
       guard = agreement;
+    },
+    checkReloadsWith: (check) => {
+      checkReload = check;
     },
     onReload: (listener) => void listeners.push(listener),
     reconfigure: async (contents) => {

@@ -218,6 +218,32 @@ describe('a server without a key of its previous start', () => {
     await expect(start([key])).rejects.toThrow(refusal);
   }, 60_000);
 
+  it('keeps its keys at a reload until the objects have been rewritten', async () => {
+    const clock = new DeferredTimerClock(5_000);
+    const results = [];
+    const log = (message, fields) => {
+      if (fields?.flag === 'encryption-provider-config') results.push(fields.error ?? message);
+    };
+    const reload = async (providers) => {
+      encryptionFlag('secrets', providers);
+      await until(() => results.length > 0 || void clock.pass(5_000));
+      return results.pop();
+    };
+    const rotate = async (api) => {
+      await api.post(inDefault('secrets'), secret);
+      expect(await reload([newKey])).toContain('lacks the key with which this server writes');
+      expect(await reload([newKey, key])).toBe('file reloaded');
+      expect(await reload([newKey, identity])).toContain('such as /registry/secrets/default/a.');
+      expect((await api.put(inDefault('secrets/a'), secret)).code).toBe(200);
+      expect(await reload([newKey])).toBe('file reloaded');
+    };
+    const flags = [
+      encryptionFlag('secrets', [key]),
+      '--encryption-provider-config-automatic-reload',
+    ];
+    await withServer(flags, rotate, { clock, log });
+  }, 60_000);
+
   it('checks custom resources, whose CRDs it does not serve yet', async () => {
     const etcd = await runEtcd();
     onTestFinished(() => etcd.close());
