@@ -93,7 +93,7 @@ function planWithoutKey(source: RecoverySource, { dataDir, from }: KeyPlanOption
       objections.push(
         `${need}, but the data in ${dataDir} uses ${newKeys.join(' and ')}. ${remedy}`,
       );
-    else if (isNewMachine && sealedKeys)
+    else if (isNewMachine)
       objections.push(`${need}, and existing kubeconfigs need its CA. ${remedy}`);
   }
   return { objections, warnings, writeFiles: () => Promise.resolve([]) };

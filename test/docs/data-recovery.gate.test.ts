@@ -50,7 +50,8 @@ describeWithEtcd('encryption at rest', () => {
     frontdesk snapshot save backup.db --kubeconfig=$KUBECONFIG
     stop_servers
     rm -r frontdesk-data
-    frontdesk recover --from=backup.db
+    fails_with 'only the encryption key aesgcm:key1 can read' frontdesk recover --from=backup.db
+    frontdesk recover --from=backup.db --force
     fails_with 'the store has encrypted objects' node "$PROGRAM" serve
     sed 's/aesgcm: .*/identity: {} }] }] }/' keys.yaml > identity.yaml
     start_server --encryption-provider-config=identity.yaml

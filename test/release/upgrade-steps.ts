@@ -30,6 +30,18 @@ export const upgradeSteps: readonly UpgradeStep[] = [
     after: `\${startThree.replaceAll('http:', 'https:').replace(':2379', '$& --cert-file=a.crt --key-file=a.key')}`,
   },
   {
+    entry: '`--force` if you have the key',
+    file: 'test/docs/data-recovery.long.test.ts',
+    before: `    rm -r frontdesk-data
+    frontdesk recover --from=backup.db
+    start_server
+    kubectl get namespace default`,
+    after: `    rm -r frontdesk-data
+    frontdesk recover --from=backup.db --force
+    start_server
+    kubectl get namespace default`,
+  },
+  {
     entry: 'give it a file whose only provider is `identity`',
     file: 'test/docs/data-recovery.long.test.ts',
     before: `    start_server

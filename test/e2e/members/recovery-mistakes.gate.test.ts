@@ -92,6 +92,7 @@ it.each([
   ['own.db', 'own.json', 'no', [], /is damaged, or is not a recovery key/],
   ['own-unsealed.db', 'own.key', 'no', [], /has no sealed keys/],
   ['own.db', 'no key', 'no', [], /encryption key aesgcm:own .* need its CA.* --recovery-key/],
+  ['own-unsealed.db', 'no key', 'no', [], /encryption key aesgcm:own .* use --force/],
   ['own.db', 'no key', 'rotated', [], /aesgcm:own .* uses aesgcm:next.* --recovery-key/],
   ['own-unsealed.db', 'no key', 'rotated', [], /aesgcm:own .* uses aesgcm:next.* --force/],
   ['foreign.db', 'foreign.key', 'own', [], /is from another cluster.* has another CA/],
@@ -115,7 +116,8 @@ it.each([
   ['own-unsealed.db', 'no key', 'no', 'none', /has no pki\/ca.key.*\n.*encryption key aesgcm:own/],
 ])('%s with %s on %s data is recovered', async (from, key, directory, caOwner, warnings) => {
   prepare(directory);
-  const { code, stdout, stderr } = await recover(from, key);
+  const flags = caOwner === 'none' ? ['--force'] : [];
+  const { code, stdout, stderr } = await recover(from, key, ...flags);
   expect([code, stderr]).toEqual([0, expect.stringMatching(warnings)]);
   const readKeys = (dataDir) =>
     ['ca.key', 'service-account.key']
