@@ -1,6 +1,8 @@
 // Protects the key that holds the public half of the recovery key. A client that could put its own
-// there would obtain the CA's key and the encryption keys from the next snapshot.
+// there would obtain the CA's key and the encryption keys from the next snapshot. One that could
+// delete it would leave later snapshots without those keys.
 import { Buffer } from 'node:buffer';
+import { inRange, keyToString, toStringRange } from './backend/sorted-map.js';
 import { StoreError } from './errors.js';
 import type { Op, Txn } from './kv.js';
 
@@ -11,16 +13,24 @@ export const maySetRecoveryKey: unique symbol = Symbol('may set the recovery key
 
 export type RecoveryKeyTxn = Txn & { readonly [maySetRecoveryKey]?: true };
 
-/** @throws StoreError `permission-denied` */
-export function guardRecoveryKey(txn: RecoveryKeyTxn): void {
-  if (txn[maySetRecoveryKey] !== true && hasRecordPut(txn))
-    throw new StoreError('permission-denied');
+/**
+ * @param hasRecord Without a record, a client may delete any range, as in etcd.
+ * @throws StoreError `permission-denied`
+ */
+export function guardRecoveryKey(txn: RecoveryKeyTxn, hasRecord: () => boolean): void {
+  if (txn[maySetRecoveryKey] === true) return;
+  if (hasOp(txn, isRecordPut) || (hasOp(txn, isRecordDelete) && hasRecord()))
+    throw new StoreError('permission-denied', {
+      detail: `only frontdesk snapshot key may change ${recoveryKeyRecordKey.toString()}`,
+    });
 }
 
-const hasRecordPut = ({ success, failure }: Txn): boolean =>
-  success.some(isRecordPut) || failure.some(isRecordPut);
-
-function isRecordPut(op: Op): boolean {
-  if (op.type === 'txn') return hasRecordPut(op.txn);
-  return op.type === 'put' && recoveryKeyRecordKey.equals(op.key);
+function hasOp({ success, failure }: Txn, matches: (op: Op) => boolean): boolean {
+  const isMatch = (op: Op): boolean => (op.type === 'txn' ? hasOp(op.txn, matches) : matches(op));
+  return success.some(isMatch) || failure.some(isMatch);
 }
+
+const isRecordPut = (op: Op): boolean => op.type === 'put' && recoveryKeyRecordKey.equals(op.key);
+
+const isRecordDelete = (op: Op): boolean =>
+  op.type === 'delete' && inRange(toStringRange(op.key, op.end), keyToString(recoveryKeyRecordKey));

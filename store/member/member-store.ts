@@ -21,7 +21,7 @@ import {
 } from '../kv.js';
 import { checkRangeQuery, checkTxn } from '../state/mvcc/txn-validation.js';
 import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.js';
-import { guardRecoveryKey } from '../recovery-key-guard.js';
+import { guardRecoveryKey, recoveryKeyRecordKey } from '../recovery-key-guard.js';
 import { rejectIfLearner, type MemberDeps } from './member-deps.js';
 import type { Command } from '../state/command.js';
 import { quotaOf } from './options.js';
@@ -84,7 +84,7 @@ export class MemberStore implements MemberKeyValueStore {
     rejectIfLearner(this.#deps);
     checkTxn(txn, options.maxTxnOps);
     if (!isReadOnly(txn)) {
-      guardRecoveryKey(txn);
+      guardRecoveryKey(txn, () => machine.reader.range({ key: recoveryKeyRecordKey }).count > 0);
       const caller = this.#caller;
       const command: Command = caller ? { type: 'txn', txn, caller } : { type: 'txn', txn };
       const term = txn[leaderTermKey];
