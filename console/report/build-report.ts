@@ -1,7 +1,9 @@
 // Turns recordings into a report without Secret values, and a report into one HTML file.
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { bundlePath } from '../../apiserver/paths.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
@@ -35,15 +37,17 @@ export async function buildReport(
   options: RedactorOptions = {},
 ): Promise<Report> {
   const stored = [...runs.values()].flatMap((recording) => recording.secrets);
+  const secretObjects = [...stored, ...secrets].map(parseObject);
+  const isFreeText = createFreeTextTest(secretObjects);
   const names = [
     ...headingsOf(summary),
     ...runs.keys(),
-    ...[...runs.values()].flatMap(identifiersOf),
+    ...[...runs.values()].flatMap((recording) => identifiersOf(recording, isFreeText)),
   ];
-  const redactor = new Redactor([...stored, ...secrets].map(parseObject), names, options);
+  const redactor = new Redactor(secretObjects, names, options);
   const logs: RunLog[] = [];
   for (const [title, recording] of runs) {
-    const log = await buildRunLog(recording, redactor, maxDiffLength / runs.size);
+    const log = await buildRunLog(recording, redactor, isFreeText, maxDiffLength / runs.size);
     logs.push({ title: redactor.text(title), ...log });
   }
   // Safe because the reviver replaces strings with strings.
@@ -60,11 +64,17 @@ const headingsOf = ({ verdict, sections }: ReportSummary): string[] => [
   ...sections.map(({ title }) => title),
 ];
 
-/** A rejected request may have any text in place of a name, such as a password sent by mistake. */
-const isFreeText = (name: string, { code = 0 }: RequestRecord): boolean =>
-  code >= 400 && unlikeName.test(name);
+type FreeTextTest = (name: string, request: RequestRecord) => boolean;
 
-function identifiersOfRequest(request: RequestRecord): string[] {
+/** A rejected request may have any text in place of a name, such as a password sent by mistake. */
+function createFreeTextTest(secrets: readonly (JsonObject | undefined)[]): FreeTextTest {
+  const encoded = secrets.flatMap((secret) => Object.values(getStringMap(secret, 'data')));
+  const values = new Set(encoded.map((value) => Buffer.from(value, 'base64').toString().trim()));
+  return (name, { code = 0 }) =>
+    code >= 400 && name !== '' && (unlikeName.test(name) || values.has(name));
+}
+
+function identifiersOfRequest(request: RequestRecord, isFreeText: FreeTextTest): string[] {
   const { user, kind, resource, namespace, name, reason = '' } = request;
   // A message repeats its reason in words, such as `not found`.
   const reasonInWords = reason.replace(/\B[A-Z]/g, ' $&').toLowerCase();
@@ -73,8 +83,8 @@ function identifiersOfRequest(request: RequestRecord): string[] {
 }
 
 /** Returns what the table shows unredacted, and what the page filters and links by. */
-const identifiersOf = ({ requests, writes }: Recording): string[] => [
-  ...requests.flatMap(identifiersOfRequest),
+const identifiersOf = ({ requests, writes }: Recording, isFreeText: FreeTextTest): string[] => [
+  ...requests.flatMap((request) => identifiersOfRequest(request, isFreeText)),
   ...writes.flatMap((write) => [write.resource.kind, write.resource.namespace, nameOf(write)]),
 ];
 
@@ -90,6 +100,7 @@ const isRejected = ({ code = 0, verb }: RequestRecord): boolean =>
 async function buildRunLog(
   recording: Recording,
   redactor: Redactor,
+  isFreeText: FreeTextTest,
   diffBudget: number,
 ): Promise<Omit<RunLog, 'title'>> {
   const merged = mergeWrites(recording);
@@ -112,7 +123,7 @@ async function buildRunLog(
     });
     const { fault } = request;
     rows[index] = {
-      ...redactRequest(request, redactor),
+      ...redactRequest(request, redactor, isFreeText),
       ...(changes.length > 0 && { changes }),
       ...(fault?.type === 'hold' && { fault: { ...fault, type: recording.holdPurpose ?? 'hold' } }),
     };
@@ -134,11 +145,15 @@ function diffOf({ type, before, after }: RecordedWrite, redactor: Redactor): str
 }
 
 /** Identifiers are never searched, because a gap in a known name would show the value. */
-function redactRequest(request: RequestRecord, redactor: Redactor): RequestRecord {
+function redactRequest(
+  request: RequestRecord,
+  redactor: Redactor,
+  isFreeText: FreeTextTest,
+): RequestRecord {
   const { path, namespace, name, generateName, message, command } = request;
   const redact = (text: string): string => redactor.text(text);
   const redactName = (text: string): string => (isFreeText(text, request) ? redact(text) : text);
-  const freeStart = findFreePartOfPath(request);
+  const freeStart = findFreePartOfPath(request, isFreeText);
   return {
     ...request,
     namespace: redactName(namespace),
@@ -151,7 +166,7 @@ function redactRequest(request: RequestRecord, redactor: Redactor): RequestRecor
 }
 
 /** Returns the index from which a client may have filled the path freely. */
-function findFreePartOfPath(request: RequestRecord): number {
+function findFreePartOfPath(request: RequestRecord, isFreeText: FreeTextTest): number {
   const { path, resource, namespace, name, code = 0 } = request;
   if (resource === '' && code >= 400) return 0;
   const freeName = [namespace, name].find((it) => isFreeText(it, request) && path.includes(it));

@@ -61,7 +61,7 @@ it('has no value that a Secret has or once had, in any place', async () => {
   expect(runs[0].rows[2].changes[0].diff).toMatch(/- {2}a: .*s\/a].*\n\+ {2}a: .*s\/a #2]/);
 });
 
-it.each(['Made-Up_Password', 'a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4'])(
+it.each(['Made-Up_Password', 'a1b2c3d4e5f6a1b2c3d4e5f6a1b2c3d4', 'made-up-password'])(
   'hides the value %s if a client has sent it as a name or a path',
   async (value) => {
     const { api } = state;
@@ -176,7 +176,6 @@ const identifiers = [
   'default',
   'configmaps',
   'ConfigMap',
-  'missing',
   'registry',
   'already exists',
   'not found',
@@ -189,8 +188,27 @@ it('the Requests tab is the same for any value of a Secret', async () => {
   const expected = await rowsWithSecret('a-value-that-is-nowhere-else', readRows);
   expect(expected).toHaveLength(6);
   expect(JSON.stringify(expected)).not.toMatch(/nowhere|YS12YWx1/);
-  for (const value of [...identifiers, 'yellow', 'lowercase', 'pretty', 'Requests', 'x'])
+  for (const value of [...identifiers, 'missing', 'yellow', 'lowercase', 'pretty', 'Requests', 'x'])
     expect([value, await rowsWithSecret(value, readRows)]).toEqual([value, expected]);
+});
+
+it("the Requests tab shows no Secret's value in an annotation or in the server's errors", async () => {
+  const { api, cluster } = state;
+  const viewer = await Viewer.login(await cluster.consoleLink());
+  const value = 'made-up-value';
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': `{"a":"${value}"}` };
+  await api.post(secrets, { metadata: { name: 's', annotations }, stringData: { a: value } });
+  await api.patch(`${secrets}/s`, 'merge', { data: { a: value } });
+  await api.patch(`${secrets}/s`, 'merge', { stringData: { a: [value] } });
+  await api.post(secrets, { metadata: { name: 't' }, data: { a: value } });
+  await api.post(secrets, {
+    metadata: { name: 't' },
+    type: 'kubernetes.io/dockerconfigjson',
+    stringData: { '.dockerconfigjson': value },
+  });
+  const { rows } = unpackReport(await viewer.json('/report')).runs[0];
+  expect(rows.map(({ code }) => code >= 400)).toEqual([false, true, true, true, true]);
+  expect(JSON.stringify(rows)).not.toMatch(new RegExp(`${value}|${btoa(value)}`));
 });
 
 it('a failure report keeps an identifier that is also the value of a Secret', async () => {
