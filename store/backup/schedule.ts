@@ -44,6 +44,8 @@ export interface ScheduleStatus {
 }
 
 const maxRetryDelayMs = 60_000;
+/** A database can shrink, so retries rely on the size of a failed snapshot only for this long. */
+const maxSizeAgeMs = 30 * 60_000;
 /** The space that a snapshot leaves for the store's next writes, or a tenth of a small disk. */
 const maxReservedBytes = 64 * 2 ** 20;
 
@@ -62,6 +64,8 @@ export class SnapshotScheduler {
   #savedRevision: number;
   /** The first snapshot after a recovery deletes no file, because the operator may try another. */
   #skipsPruning: boolean;
+  /** The size of the last snapshot, if it was not saved. Measuring it reads the whole database. */
+  #unsaved: { readonly sizeBytes: number; readonly expiresAtMs: number } | undefined;
 
   constructor(schedule: SnapshotSchedule, deps: SnapshotScheduleDeps) {
     this.#schedule = schedule;
@@ -146,6 +150,10 @@ export class SnapshotScheduler {
     try {
       ensureDirectory(directory);
       this.#markToKeep();
+      removePartialSnapshots(directory);
+      if (this.#unsaved && clock.monotonic() < this.#unsaved.expiresAtMs)
+        checkFreeSpace(directory, this.#deps.dataDir, this.#unsaved.sizeBytes);
+      this.#unsaved = undefined;
       const snapshot = await this.#deps.snapshot(signal);
       const name = formatName(clock.now(), snapshot.revision);
       const { sizeBytes } = await this.#save(name, snapshot);
@@ -171,10 +179,11 @@ export class SnapshotScheduler {
   async #save(name: string, snapshot: NodeSnapshot): Promise<SaveResult> {
     const { directory } = this.#schedule;
     try {
-      removePartialSnapshots(directory);
       checkFreeSpace(directory, this.#deps.dataDir, snapshot.sizeBytes);
       return await saveSnapshot(join(directory, name), snapshot);
     } catch (error) {
+      const expiresAtMs = this.#deps.clock.monotonic() + maxSizeAgeMs;
+      this.#unsaved = { sizeBytes: snapshot.sizeBytes, expiresAtMs };
       // A snapshot that is never read would keep its read transaction open.
       await snapshot.chunks[Symbol.asyncIterator]().return?.();
       throw error;

@@ -251,3 +251,21 @@ describe('scheduled snapshots', () => {
     rmSync(snapshots);
   });
 });
+
+it('a retry on a full disk does not read the database, until its size may have changed', async () => {
+  let reads = 0;
+  const snapshot = async (signal) => {
+    reads++;
+    return { ...(await takeSnapshot(signal)), ...(reads === 1 && { sizeBytes: 2 ** 52 }) };
+  };
+  const scheduler = new SnapshotScheduler(
+    { intervalMs: 600 * minuteMs, directory: snapshots, retention: 1 },
+    { clock, dataDir: dir, startRevision: revision, snapshot, isEmpty: () => false },
+  );
+  await scheduler.run();
+  for (let minute = 1; minute < 30; minute++) await advance(scheduler, 1);
+  expect([reads, scheduler.status().failures]).toEqual([1, 30]);
+  await advance(scheduler, 1);
+  expect([reads, files().length]).toEqual([2, 1]);
+  await scheduler.stop();
+});
