@@ -123,6 +123,13 @@ export const heapFullError = (owner: string): StoreError =>
 // Safe because these are the table's keys.
 export const storeErrorCodes = Object.keys(table) as StoreErrorCode[];
 
+/** Returns the error for a failed connection to an external etcd, which may well be running. */
+export function connectionError(cause: Error): StoreError {
+  const error = new StoreError('stopped', { cause });
+  error.message = `the connection to etcd failed: ${connectionFailureOf(error)}`;
+  return error;
+}
+
 /** No etcd server could be reached. A StoreError, by contrast, represents a server's response. */
 export class EtcdUnreachableError extends Error {
   /** Why the last attempt to connect failed. */

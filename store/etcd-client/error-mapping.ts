@@ -2,7 +2,7 @@
 // and whether it can be retried. Like etcd's clients, it matches on the message, because many
 // errors share a status code.
 import { status } from '@grpc/grpc-js';
-import { StoreError, storeErrorCodes, type StoreErrorCode } from '../errors.js';
+import { connectionError, StoreError, storeErrorCodes, type StoreErrorCode } from '../errors.js';
 
 export interface Failure {
   readonly error: StoreError;
@@ -52,7 +52,7 @@ export function classifyFailure({ code, details }: CallStatus): Failure {
     return { error, mayHaveRun, isTransient: mayHaveRun || memberLocalCodes.includes(known) };
   }
   if (notSent.test(details)) {
-    return { error: new StoreError('stopped', { cause }), mayHaveRun: false, isTransient: true };
+    return { error: connectionError(cause), mayHaveRun: false, isTransient: true };
   }
   const final = finalCode(code, details);
   if (final !== undefined) {
@@ -65,7 +65,7 @@ export function classifyFailure({ code, details }: CallStatus): Failure {
   }
   // The connection failed or the deadline passed.
   const isTimeout = code === status.DEADLINE_EXCEEDED;
-  const error = new StoreError(isTimeout ? 'timeout' : 'stopped', { cause });
+  const error = isTimeout ? new StoreError('timeout', { cause }) : connectionError(cause);
   return { error, mayHaveRun: true, isTransient: true };
 }
 

@@ -98,6 +98,20 @@ describe('gRPC error mapping', () => {
     });
   });
 
+  it.each([
+    [
+      'No connection established. Last error: Error: certificate has expired. Resolution note: ',
+      'certificate has expired',
+    ],
+    [
+      'error:0A000418:SSL routines:ssl3_read_bytes:tlsv1 alert unknown ca:../ssl/record.c:916',
+      'TLS handshake failed: tlsv1 alert unknown ca',
+    ],
+  ])('names the cause of a failed connection: %s', (details, reason) => {
+    const { error } = classifyFailure({ code: status.UNAVAILABLE, details });
+    expect(error.message).toBe(`the connection to etcd failed: ${reason}`);
+  });
+
   it('does not retry size, permission or unknown-method errors', () => {
     const tooLarge = 'grpc: received message larger than max (3000000 vs. 2097152)';
     for (const [code, details, expected] of [
