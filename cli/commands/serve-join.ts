@@ -64,6 +64,12 @@ async function openSource(
     return { name: value, kubeconfig: value, client, requestCa: () => client.ca(), checkExpiry };
   }
   const credentials = new TokenCredentials(token, dataDir, signal);
+  // A member that has its data starts without the token, so nothing else would report it.
+  if (existsSync(join(dataDir, 'member', 'wal')) && (await credentials.describeOtherCa()))
+    logLine("the token of --join is not for this member's CA", {
+      effect: 'this member stays in its cluster, but would not return to it after a lost disk',
+      advice: 'use a token from "frontdesk member token" on a member of this cluster',
+    });
   return {
     name: `the token for ${token.address}`,
     client: new StoreClient(() => credentials.loadConfig(), signal),

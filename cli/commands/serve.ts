@@ -12,6 +12,7 @@ import { ClusterError } from '../../cluster/cluster-error.js';
 import { startServer, type RunningServer } from '../../cluster/server/server.js';
 import type { ServerDeps } from '../../cluster/server/server-context.js';
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
+import { warnIfProxyIsUnusable } from '../process/proxy-warning.js';
 import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
@@ -52,6 +53,7 @@ export async function run(
   const allowsFaultInjection = config.console?.mayControl === true || process.connected;
   const faultInjector = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
   warnIfQuotaCannotFit(config);
+  warnIfProxyIsUnusable(logLine);
   const starting = startServer(config, shutdown.signal, {
     memory: monitorMemory(systemClock, logLine),
     join: await loadJoinTarget(config, shutdown.signal),

@@ -5,6 +5,7 @@ import { errorMessage } from '../../runtime/text/error-message.js';
 import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.js';
 import type { CertificateSource } from './certs/certificate-source.js';
+import { warnOfValidity } from './certs/warn-of-validity.js';
 import type { Log } from './logger.js';
 
 const pollIntervalMs = 5_000;
@@ -75,6 +76,10 @@ async function poll<T>(
   // A pipe can be read only once, so it keeps its first contents.
   const read: ReadText = async (path) =>
     (await stat(path)).isFile() ? readSettingsText(path) : (first.get(path) ?? rejectPipe(path));
+  const checkDates = (contents: Contents): void => {
+    for (const [path, text = ''] of contents) warnOfValidity(flag, path, text, log);
+  };
+  checkDates(first);
   let attempted = first;
   let mustRetry = false;
   let wasMissing = false;
@@ -95,6 +100,7 @@ async function poll<T>(
       const value = await load(recordInto(attempted, read));
       onChange?.(value);
       log('file reloaded', fields);
+      checkDates(attempted);
     } catch (error) {
       log('failed to reload file', { ...fields, error: errorMessage(error) });
       mustRetry = error instanceof RetryableReloadError;

@@ -1,4 +1,5 @@
 // Opens the audit log, on a file or stdout, and loads the audit policy.
+import type { AuditRotation } from '../../flags/audit-flags.js';
 import type { Config } from '../../flags/config.js';
 import { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
 import {
@@ -10,19 +11,21 @@ import { sleep, systemClock } from '../../../runtime/time/clock.js';
 import type { ServerContext } from '../server-context.js';
 import { readFlagFile, flagFileError } from '../flag-files.js';
 import { keepProcessAlive } from '../../../runtime/process/keep-process-alive.js';
-import { RotatingLogFile } from './rotating-log-file.js';
+import { lacksReader, RotatingLogFile } from './rotating-log-file.js';
 
 /**
  * How long shutdown waits to audit controllers' pending writes, which never finish without a
  * quorum.
  */
 const drainTimeoutMs = 300;
+const readerPollIntervalMs = 100;
 
 /** The log is closed when the server stops. */
 export async function openAuditLog(
   { audit: { path, policyFile, rotation } }: Config,
-  { clock, lifetime, log: logger }: ServerContext,
+  context: ServerContext,
 ): Promise<AuditLog | undefined> {
+  const { lifetime, log: logger } = context;
   // An invalid policy fails startup even if no audit log is configured.
   const policy =
     policyFile === undefined
@@ -33,9 +36,7 @@ export async function openAuditLog(
           }),
         );
   if (path === undefined) return undefined;
-  const file = await RotatingLogFile.open(path, rotation, clock).catch((error: unknown) => {
-    throw flagFileError('audit-log-path', path, error);
-  });
+  const file = await openFile(path, rotation, context);
   const log = new AuditLog(file, policy);
   log.onRejected = () => {
     logger('requests are refused because the audit log is stalled', { file: path });
@@ -52,4 +53,22 @@ export async function openAuditLog(
     await keepProcessAlive(log.close());
   });
   return log;
+}
+
+/** Waits for the reader of a FIFO, which may start after the server. */
+async function openFile(
+  path: string,
+  rotation: AuditRotation,
+  { clock, starting, log }: ServerContext,
+): Promise<RotatingLogFile> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await RotatingLogFile.open(path, rotation, clock);
+    } catch (error) {
+      if (!(await lacksReader(path, error))) throw flagFileError('audit-log-path', path, error);
+    }
+    if (attempt === 1) log('waiting for a reader of the audit log', { file: path });
+    await sleep(systemClock, readerPollIntervalMs, starting);
+    starting.throwIfAborted();
+  }
 }

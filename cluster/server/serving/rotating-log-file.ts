@@ -188,14 +188,10 @@ const stdout: OpenedFile = {
 
 async function openForAppend(path: string): Promise<OpenedFile> {
   if (path === '-') return stdout;
-  const first = await open(path, 'a', fileMode);
-  const stats = await first.stat();
-  // A write that blocks on a full pipe would keep the process from exiting. Only a blocking open
-  // waits for the pipe's reader, so the pipe is opened twice.
-  const file =
-    stats.isFIFO() && process.platform !== 'win32'
-      ? await open(path, constants.O_WRONLY | constants.O_NONBLOCK).finally(() => first.close())
-      : first;
+  // An open or a write that blocks on a pipe would keep the process from exiting.
+  const { O_WRONLY, O_APPEND, O_CREAT, O_NONBLOCK } = constants;
+  const file = await open(path, O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK, fileMode);
+  const stats = await file.stat();
   const isMoved = (): Promise<boolean> =>
     stat(path).then(
       ({ ino }) => ino !== stats.ino,
@@ -209,6 +205,10 @@ async function openForAppend(path: string): Promise<OpenedFile> {
     close: () => file.close(),
   };
 }
+
+/** Returns true if opening `path` has failed because it is a FIFO that no process reads yet. */
+export const lacksReader = async (path: string, error: unknown): Promise<boolean> =>
+  hasCode(error, 'ENXIO') && (await stat(path)).isFIFO();
 
 const hasCode = (error: unknown, code: string): boolean =>
   error instanceof Error && 'code' in error && error.code === code;

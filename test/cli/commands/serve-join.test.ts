@@ -1,7 +1,10 @@
 import { resolve } from 'node:path';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { createJoinTarget } from '../../../cli/commands/serve-join.js';
 import { parseFlags } from '../../../cluster/flags/config.js';
+import { createJoinToken } from '../../../cluster/server/certs/join-token.js';
+import { createClusterCa } from '../../support/certificates/cluster-ca.js';
+import { onTestFinished } from '../../support/cleanup.js';
 import { useFiles } from '../../support/use-files.js';
 
 /** Resolves to the refusal when member c, whose data was in `formerDir`, joins from `dataDir`. */
@@ -23,4 +26,18 @@ it.each([
   ['uses the same directory', './c/', 'c'],
 ])('a join may replace a member that %s', async (_, dataDir, formerDir) => {
   expect(await prepareJoin(dataDir, formerDir)).toBeUndefined();
+});
+
+it("a restart warns of another cluster's token, but not of its own", async () => {
+  const own = createClusterCa();
+  useFiles({ 'member/wal/0.wal': '', 'pki/ca.crt': own.certificate, 'pki/ca.key': own.key });
+  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const { signal } = new AbortController();
+  const restartWith = (ca) =>
+    createJoinTarget({ dataDir: '.' }, createJoinToken(ca, '127.0.0.1:1', Date.now()), signal);
+  await restartWith(own);
+  expect(write.mock.calls).toEqual([]);
+  await restartWith(createClusterCa());
+  expect(write.mock.calls).toEqual([[expect.stringContaining("is not for this member's CA")]]);
 });

@@ -2,7 +2,7 @@
 // connection has moved to a new CA.
 import { createPublicKey, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { Agent, createServer } from 'node:https';
 import { connect as connectTcp } from 'node:net';
 import { resolve } from 'node:path';
@@ -365,4 +365,27 @@ it('follows a file to the one that it names now, also after naming a missing one
   await pollUntil(() => latest() === 'second');
   writeFileSync('b', 'third');
   await pollUntil(() => latest() === 'third');
+});
+
+it('warns of an expired certificate, but not of an expired CA beside a valid one', async () => {
+  const expired = generation(2021).files;
+  useFiles({ file: expired['server.crt'] });
+  const { logged, pollUntil, ...deps } = createDeps();
+  const stop = new AbortController();
+  onTestFinished(() => stop.abort());
+  const load = (read) => read('file');
+  await loadAndWatch({ flag: 'file', load }, { ...deps, signal: stop.signal });
+  const warning = 'certificate has expired or is not valid yet';
+  expect(logged.splice(0)).toEqual([warning]);
+  for (const [text, warnings] of [
+    [renewed.files['server.crt'], []],
+    [expired['server.crt'] + renewed.files['ca.crt'], [warning]],
+    [expired['ca.crt'] + renewed.files['ca.crt'], []],
+    [expired['ca.crt'], [warning]],
+  ]) {
+    writeFileSync('next', text);
+    renameSync('next', 'file');
+    await pollUntil(() => logged.length > 0);
+    expect(logged.splice(0)).toEqual(['file reloaded', ...warnings]);
+  }
 });

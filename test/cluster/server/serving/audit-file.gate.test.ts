@@ -62,3 +62,18 @@ itOnPosix(
     expect(lost[0]).toBeGreaterThanOrEqual(9);
   },
 );
+
+itOnPosix('logs that it waits for the reader of a FIFO, and starts once there is one', async () => {
+  useFiles({});
+  execFileSync('mkfifo', ['audit.pipe']);
+  const logged = [];
+  const starting = TestServer.start(['--audit-log-path=audit.pipe'], {
+    log: (message) => logged.push(message),
+  });
+  await until(() => logged.includes('waiting for a reader of the audit log'));
+  const fd = openSync('audit.pipe', constants.O_RDONLY | constants.O_NONBLOCK);
+  onTestFinished(() => closeSync(fd));
+  const server = await starting;
+  expect((await server.request(configmaps)).code).toBe(200);
+  await server.stop();
+});

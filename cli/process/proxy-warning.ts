@@ -1,0 +1,16 @@
+import type { Log } from '../../cluster/server/logger.js';
+import { chooseProxy } from '../../runtime/net/proxy.js';
+import { errorMessage } from '../../runtime/text/error-message.js';
+
+/** Most servers never connect to the outside, so an unusable HTTPS_PROXY must not stop the start. */
+export function warnIfProxyIsUnusable(log: Log, env = process.env): void {
+  try {
+    chooseProxy(new URL('https://any-host.invalid'), env);
+  } catch (error) {
+    log('the proxy cannot be used', {
+      reason: errorMessage(error),
+      effect:
+        'OIDC issuers, webhooks with a URL and the trace collector are unreachable unless NO_PROXY has them',
+    });
+  }
+}
