@@ -55,6 +55,12 @@ it.each([
   ['--shutdown-delay-duration', '30', 'expected a duration'],
   ['--shutdown-delay-duration', '-1s', 'must be between'],
   ['--enable-garbage-collector', 'flase', 'expected true or false'],
+  ['--profiling', 'flase', 'expected true or false'],
+  ['--livez-grace-period', '30', 'expected a duration'],
+  ['--delete-collection-workers', 'many', 'expected a whole number'],
+  ['--goaway-chance', '1%', 'expected a number'],
+  ['--storage-backend', 'etcd2', 'etcd3'],
+  ['--logging-format', 'xml', 'json'],
 ])('rejects %s=%s', (flag, value, reason) => {
   expect(() => readConfig(['--etcd-servers=http://127.0.0.1:2379', `${flag}=${value}`])).toThrow(
     new RegExp(`${flag}.*${reason}`),
@@ -88,6 +94,7 @@ it.each([
 it.each<[string, object]>([
   ['--cors-allowed-origins=.*', { ignoredSettings: ['--cors-allowed-origins'] }],
   ['--emulation-forward-compatible', { ignoredSettings: ['--emulation-forward-compatible'] }],
+  ['--v=2 --goaway-chance=.001 --livez-grace-period=0 --storage-backend=', { ignoredSettings: [] }],
   ['--cloud-provider=external --default-watch-cache-size=0', { ignoredSettings: [] }],
   [
     '--max-requests-inflight=0 --max-mutating-requests-inflight=10',
