@@ -7,7 +7,7 @@ const treasure = 'configmaps/treasure';
 
 const isTreasureRestored: Observation = ({ cluster }) => {
   const { version, createRevision } = cluster.objectOf(treasure);
-  return version > 0 && createRevision <= cluster.restoredRevision;
+  return version > 0 && createRevision <= cluster.snapshotRevision;
 };
 
 export const backupAndRestore: Lesson = {

@@ -67,10 +67,8 @@ export class ClusterState {
   /** The leader of the latest term that has had one. */
   leader = { name: '', term: 0 };
   compactedRevision = 0;
-  /** The revision of the latest snapshot that a client has saved. */
+  /** The revision of the latest snapshot that a client has saved or restored. */
   snapshotRevision = 0;
-  /** The revision of the snapshot that was restored last. */
-  restoredRevision = 0;
   readonly #openRequests = new Map<string, SeenRequest>();
   /** The request that wrote each revision. */
   readonly #writers = new Map<number, SeenRequest>();
@@ -150,7 +148,7 @@ export class ClusterState {
     if (event.type === 'changed')
       for (const change of event.changes) this.#applyChange(change, event.revision);
     if (event.type === 'snapshot') this.snapshotRevision = event.revision;
-    if (event.type === 'restored') this.restoredRevision = event.snapshotRevision;
+    if (event.type === 'restored') this.snapshotRevision = event.snapshotRevision;
     this.#trackRequests(event);
     this.#trackMembers(event);
     this.#trackControls(event);

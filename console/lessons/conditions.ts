@@ -33,17 +33,19 @@ export interface Content {
   readonly field?: DeletionField;
 }
 
-export const hasContent = (object: StoredObject, { version, summary, field }: Content): boolean =>
-  (version === undefined || object.version === version) &&
-  (summary === undefined || object.summary === summary) &&
-  (field === undefined || object.deletionFields?.includes(field) === true);
+export function findDifference(object: StoredObject, content: Content): string | undefined {
+  const { version = object.version, summary = object.summary, field } = content;
+  if (field && object.deletionFields?.includes(field) !== true) return `has no \`${field}\``;
+  if (summary !== object.summary) return `shows “${object.summary}” instead of “${summary}”`;
+  return version === object.version ? undefined : `has version ${object.version}, not ${version}`;
+}
 
 export const exists =
   (name: ObjectName, content: Content = {}): Condition =>
   (cluster) => {
     const object = cluster.objectOf(name);
-    if (object.version === 0) return [`\`${name}\` does not exist.`];
-    return hasContent(object, content) ? [] : [`\`${name}\` is not as the earlier steps leave it.`];
+    const difference = object.version === 0 ? 'does not exist' : findDifference(object, content);
+    return difference === undefined ? [] : [`\`${name}\` ${difference}.`];
   };
 
 export const isAbsent =
@@ -73,7 +75,7 @@ export const isInSnapshot = (name: ObjectName, when: 'before' | 'after'): Condit
     return when === 'after'
       ? modRevision <= savedAt
       : createRevision <= savedAt && savedAt < modRevision;
-  }, `The latest snapshot does not have \`${name}\` as it was ${when} its last change.`);
+  }, `This step needs the latest snapshot to be from ${when} the last change of \`${name}\`.`);
 
 export const isWatched = (plural: string): Condition =>
   condition((cluster) => cluster.isWatching(plural), `No watch on \`${plural}\` is open.`);

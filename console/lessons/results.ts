@@ -2,7 +2,7 @@
 // requests arrive in separate streams, so a result never relies on the order between the two.
 import type { ConsoleEvent, EventOfType, MemberState } from '../events.js';
 import { objectNameOf, type ObjectName, type SeenRequest } from './cluster-state.js';
-import { hasContent, hasFaults, isDefragmented, type Content } from './conditions.js';
+import { findDifference, hasFaults, isDefragmented, type Content } from './conditions.js';
 import type { Condition, LessonStep, Observation } from './lesson.js';
 
 export const reported =
@@ -58,7 +58,7 @@ export const wrote = (
     event.changes.some(({ key }) => {
       const changed = objectNameOf(key);
       const isNamed = changed === name || (name.endsWith('-') && changed?.startsWith(name));
-      return changed && isNamed && hasContent(cluster.objectOf(changed), content);
+      return changed && isNamed && !findDifference(cluster.objectOf(changed), content);
     }),
   ({ first, cluster }) => {
     const request = first.type === 'changed' ? cluster.findWriter(first.revision) : undefined;

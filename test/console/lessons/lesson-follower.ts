@@ -43,7 +43,11 @@ export class LessonFollower {
   }
 
   #updateCluster(event: ConsoleEvent): void {
-    if (event.type === 'restored') this.cluster.objects.clear();
+    // The console discards the events from before a restore.
+    if (event.type === 'restored') {
+      this.cluster.objects.clear();
+      this.cluster.snapshotRevision = 0;
+    }
     this.cluster.handleEvent(event);
   }
 }

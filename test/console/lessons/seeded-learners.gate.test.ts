@@ -37,6 +37,13 @@ it.each([
     differences: ['`configmaps/treasure` does not exist.'],
   },
   {
+    title: 'a snapshot still counts after an early restore',
+    number: 13,
+    commands: [1, 2, 4],
+    explained: [1, 2],
+    differences: [],
+  },
+  {
     title: 'a prediction about the old color gets no verdict if the key was never stored',
     number: 12,
     commands: [2, 4],
@@ -48,10 +55,7 @@ it.each([
     number: 2,
     commands: [1, 'frontdesk learn start-controllers'],
     explained: [1],
-    differences: [
-      'The controllers are running.',
-      '`pods/demo` is not as the earlier steps leave it.',
-    ],
+    differences: ['The controllers are running.', '`pods/demo` has version 3, not 1.'],
   },
   {
     title: 'k and cm stand for kubectl and configmap',
