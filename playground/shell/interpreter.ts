@@ -19,6 +19,9 @@ import {
   type SimpleCommand,
 } from './syntax.js';
 
+const jobsNote =
+  'shell: there is no job control, so this terminal waits. Use the other one, or press Ctrl-C.\n';
+
 /** The exit code after Ctrl-C: 128 plus the number of SIGINT. */
 export const interruptedCode = 130;
 
@@ -56,6 +59,7 @@ export class Interpreter {
       activeAliases: [],
     };
     const code = await guard('shell', context, () => this.#list(parseLine(line), context));
+    if (context.jobs.size > 0 && !context.signal.aborted) context.stderr(jobsNote);
     await waitForJobs(context);
     const result = context.signal.aborted ? interruptedCode : code;
     context.variables.set('?', String(result));

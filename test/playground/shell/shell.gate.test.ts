@@ -127,6 +127,11 @@ describe('the language', () => {
     });
   });
 
+  it('says why it waits for a job in the background', async () => {
+    const { output } = await openTerminal().run('sleep 0.01 &');
+    expect(output).toContain('there is no job control');
+  });
+
   it('parses every command of the lessons, as bash does', () => {
     const lines = lessons.flatMap(({ steps, cleanup = 'true', abort = 'true' }) => [
       ...steps.map(({ command }) => command),
