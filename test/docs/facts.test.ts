@@ -1,5 +1,5 @@
 // Checks the names and values in handwritten pages against the program.
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { optionalControllers } from '../../controllers/registry.js';
@@ -7,7 +7,7 @@ import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { defaultSegmentBytes } from '../../store/consensus/wal/wal.js';
 import { kinds } from '../support/objects/kinds.js';
 import { TestServer } from '../support/servers/running-server.js';
-import { allPages, handwrittenPages, readPage, root } from './pages.js';
+import { allPages, handwrittenPages, readPage, readSource, root } from './pages.js';
 
 const matches = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, match = '']) => match);
@@ -70,24 +70,7 @@ it('each source path that a page mentions exists', () => {
 
 it('each error and log message that the manual quotes is in the source', () => {
   const kubectlErrors = /^(?:x509|net\/http):/;
-  const source = [
-    'cli',
-    'checkers',
-    'cluster',
-    'console',
-    'simulation',
-    'client',
-    'controllers',
-    'apiserver',
-    'store',
-    'runtime',
-  ]
-    .flatMap((directory) =>
-      readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
-        .filter((path) => path.endsWith('.ts'))
-        .map((path) => readPage(join(directory, path))),
-    )
-    .join('');
+  const source = readSource();
   const fragments = ['docs/guides/troubleshoot.md', 'docs/guides/monitor-a-server.md']
     .flatMap((page) => matches(readPage(page), /^\| (`[^|]*)/gm))
     .flatMap((cell) => matches(cell, /`([^`]+)`/g))
@@ -146,4 +129,22 @@ it('the lockfile, the opening pages and the file names in the manual have the ve
   for (const page of ['README.md', 'docs/README.md'])
     expect(matches(readPage(page), /Version\s(\d+\.\d+\.\d+)/g)).toEqual([version]);
   expect(JSON.parse(readPage('package-lock.json')).version).toBe(version);
+});
+
+it('no page but the changelog and the storage format names an old version', () => {
+  const { version } = JSON.parse(readPage('package.json'));
+  const released = matches(readPage('CHANGELOG.md'), /^## (\d+\.\d+)\.\d+$/gm);
+  const old = released.filter((minor) => !version.startsWith(`${minor}.`));
+  expect(old).toContain('0.10');
+  const mentioned = allPages
+    .filter(
+      (page) =>
+        !['CHANGELOG.md', 'CONTRIBUTING.md', 'docs/internals/storage-format.md'].includes(page),
+    )
+    .flatMap((page) =>
+      matches(readPage(page), /(?<![\d.])(\d+\.\d+)\.\d+(?!\.?\d)/g)
+        .filter((minor) => old.includes(minor))
+        .map((minor) => `${page}: ${minor}`),
+    );
+  expect(mentioned).toEqual([]);
 });

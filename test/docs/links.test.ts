@@ -1,7 +1,15 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { allPages, linksOf, readPage, root } from './pages.js';
+import {
+  allPages,
+  linksOf,
+  listFiles,
+  readPage,
+  readSource,
+  root,
+  sourceDirectories,
+} from './pages.js';
 
 /** Returns the anchor that GitHub generates for a heading. */
 const anchorOf = (heading: string): string =>
@@ -47,4 +55,29 @@ it('each alert links to an existing section of the manual', () => {
   const links = alerts.map((alert) => /runbook_url: (\S+#\S+)/.exec(alert)![1]!);
   expect(links).toContain('docs/guides/troubleshoot.md#the-store-is-full');
   expect(links.filter((link) => isBroken('README.md', link))).toEqual([]);
+});
+
+it('each page and section that a message or a comment names exists', () => {
+  const references = [
+    ...readSource().matchAll(/(?:"([^"\n]+)" in )?(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g),
+  ];
+  const links = references.map(([, heading, path = '']) =>
+    heading ? `${path}#${anchorOf(heading)}` : path,
+  );
+  expect(links).toContain('docs/reference/security.md#change-the-keys');
+  expect(links.filter((link) => isBroken('README.md', link))).toEqual([]);
+});
+
+it('each link from another Markdown file points to an existing file and heading', () => {
+  const others = [
+    'SECURITY.md',
+    ...listFiles([...sourceDirectories, 'schemas', 'test'], 'README.md'),
+  ];
+  expect(others).toContain('store/README.md');
+  const broken = others.flatMap((page) =>
+    linksOf(page)
+      .filter((link) => isBroken(page, link))
+      .map((link) => `${page}: ${link}`),
+  );
+  expect(broken).toEqual([]);
 });

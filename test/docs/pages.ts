@@ -8,13 +8,34 @@ export const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 export const readPage = (path: string): string => readFileSync(join(root, path), 'utf8');
 
+export const sourceDirectories = [
+  'cli',
+  'checkers',
+  'cluster',
+  'console',
+  'simulation',
+  'client',
+  'controllers',
+  'apiserver',
+  'store',
+  'runtime',
+];
+
+export const listFiles = (directories: readonly string[], suffix: string): string[] =>
+  directories.flatMap((directory) =>
+    readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith(suffix) && !path.includes('node_modules'))
+      .map((path) => `${directory}/${path.replaceAll('\\', '/')}`),
+  );
+
+/** Returns the program's source as one text. */
+export const readSource = (): string => listFiles(sourceDirectories, '.ts').map(readPage).join('');
+
 export const allPages = [
   'README.md',
   'CONTRIBUTING.md',
   'CHANGELOG.md',
-  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
-    .map((path) => `docs/${path.replaceAll('\\', '/')}`),
+  ...listFiles(['docs'], '.md'),
 ];
 
 export const handwrittenPages = allPages.filter(
