@@ -30,7 +30,7 @@ export function featureGatesPage(notice) {
   return [
     '# Feature gates',
     notice,
-    '[`--feature-gates`](kubernetes-versions.md#feature-gates-and-api-versions) can switch these gates. ' +
+    '[`--feature-gates`](compatibility.md#feature-gates-and-api-versions) can switch these gates. ' +
       'A locked gate cannot be disabled. If "Added in" is empty, frontdesk accepts the gate from its oldest release on.',
     rows.join('\n'),
   ].join('\n\n');

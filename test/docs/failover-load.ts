@@ -1,4 +1,4 @@
-// The load that runs beside the commands of docs/guides/run-on-etcd.md, in the guide's directory. It
+// The load that runs beside the commands of docs/guides/work-with-etcd.md, in the guide's directory. It
 // writes, reads and watches through the load balancer. While the guide restarts each API server, no
 // request may fail. It then freezes an API server and each etcd member, and checks that no
 // acknowledged write and no watch event was lost.

@@ -8,7 +8,7 @@ const [setCluster, startMembers] = sectionCommands(
   'docs/guides/work-with-etcd.md',
   'Start a cluster as in etcd',
 );
-const [balancer] = sectionCommands('docs/guides/run-on-etcd.md', 'Add the load balancer');
+const [balancer] = sectionCommands('docs/guides/work-with-etcd.md', 'Add the load balancer');
 const haproxyConfig = /cat > haproxy.cfg[^]*\nEOF\n/
   .exec(balancer)[0]
   // The test's client ignores tls-server-name, so it needs an address that the certificates name.

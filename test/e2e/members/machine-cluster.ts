@@ -7,7 +7,7 @@ import { balancerAddress } from './machines.js';
 
 export async function startBalancer(hub, machines) {
   const [a] = machines;
-  const [commands] = sectionCommands('docs/guides/run-on-etcd.md', 'Add the load balancer');
+  const [commands] = sectionCommands('docs/guides/work-with-etcd.md', 'Add the load balancer');
   const config = /<<EOF\n([^]*?)EOF/
     .exec(commands)[1]
     .replace('127.0.0.10', balancerAddress)
