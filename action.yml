@@ -1,7 +1,7 @@
 name: frontdesk
 description: Validates charts and manifests, or installs, upgrades and uninstalls them in a temporary cluster.
 
-# Without inputs, the action reads .frontdesk.yaml. It uses the runner's Node.js, Helm and kubectl.
+# Without inputs, the action reads .frontdesk.yaml. It uses the runner's Helm and kubectl.
 inputs:
   command:
     description: try or validate. validate takes path, each-values, source, download, download-from, chart-cache, all-templates, fail-on-unchecked, preprocessed, no-baseline, kubernetes-version, fail-on-warning, args, output, output-file and working-directory.
@@ -63,6 +63,7 @@ runs:
     - name: Build frontdesk
       shell: bash
       run: |
+        source "$GITHUB_ACTION_PATH/scripts/action-node.sh"
         [[ -e $GITHUB_ACTION_PATH/dist/.cached ]] || node "$GITHUB_ACTION_PATH/scripts/prepare.mjs" --no-types
 
     - name: Run frontdesk
@@ -95,6 +96,7 @@ runs:
         TRY_OUTPUT: ${{ inputs.output }}
         TRY_OUTPUT_FILE: ${{ inputs.output-file }}
       run: |
+        source "$GITHUB_ACTION_PATH/scripts/action-node.sh"
         args=()
         # Adds each line of $2 as one argument, after the prefix $1.
         add() {

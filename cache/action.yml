@@ -16,6 +16,7 @@ runs:
       id: paths
       shell: bash
       run: |
+        source "$GITHUB_ACTION_PATH/../scripts/action-node.sh"
         cd "$GITHUB_ACTION_PATH/.."
         # The action's ref may be a branch, so the key is a hash of its files.
         sources=$(
@@ -42,6 +43,7 @@ runs:
       if: steps.build.outputs.cache-hit != 'true'
       shell: bash
       run: |
+        source "$GITHUB_ACTION_PATH/../scripts/action-node.sh"
         node "$GITHUB_ACTION_PATH/../scripts/prepare.mjs" --no-types
         touch "$GITHUB_ACTION_PATH/../dist/.cached"
 

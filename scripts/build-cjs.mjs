@@ -17,8 +17,8 @@ const pathToRoot = '../../../';
 /** `lsp` has its own bundle, because its code would add to the start of a server. */
 const omittedModule = './lsp/lsp.js';
 
-// jose is only an ES module, which neither Jest nor Node.js 22 before 22.12 can require(). A separate
-// file calls import() instead. Module#require loads that file with Node.js's loader, even in Jest.
+// jose is only an ES module, which Jest cannot require(). A separate file calls import() instead.
+// Module#require loads that file with Node.js's loader, even in Jest.
 const joseImporter = 'import-jose.js';
 const banner = `const urlOfBundle=require('node:url').pathToFileURL(__filename).href;
 const importJoseFromCommonJs=()=>new(require('node:module').Module)(__filename).require(__dirname+'/${joseImporter}')();`;
@@ -185,6 +185,9 @@ function writeMain({ commands }) {
     ...commonJsOptions,
     ...shortCommandOptions,
     ...main,
+    inject: ['scripts/check-node-version.cjs'],
+    // An old Node.js must parse the whole file to reach the check.
+    target: 'es2020',
     define: { ...commonJsOptions.define, commandBundlesOfBuild: JSON.stringify(bundles) },
     outfile: `${outdir}/main.js`,
   });

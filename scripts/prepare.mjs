@@ -8,6 +8,7 @@
 //   --no-types      Leave out the library's type declarations, and the compiler that writes them.
 //   --assets-only   Build only the files in dist/bundle that the transpiled sources read.
 //   --clean         Rebuild dist/bundle from scratch, for `npm pack`.
+import './check-node-version.cjs';
 import { existsSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {

@@ -1,8 +1,8 @@
 // Runs the steps of action.yml as the runner of GitHub Actions does, against the built program.
-import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
 import { enterRepository } from '../checkers/try/repository-files.js';
@@ -13,7 +13,7 @@ const action = load(readFileSync(`${root}/action.yml`, 'utf8'));
 const tryStep = action.runs.steps.find(({ id }) => id === 'try');
 
 /** Runs one step's script. The result has the step's `outputs`. */
-function runStep(step, inputs: Record<string, string>, actionPath = root) {
+function runStep(step, inputs: Record<string, string>, actionPath = root, env = {}) {
   const evaluate = (expression = ''): string => {
     const name = /^\$\{\{ inputs\.([\w-]+) \}\}$/.exec(expression)?.[1];
     return name === undefined ? '.' : (inputs[name] ?? action.inputs[name].default ?? '');
@@ -28,7 +28,7 @@ function runStep(step, inputs: Record<string, string>, actionPath = root) {
   writeFileSync('outputs', '');
   const result = spawnSync('bash', ['--noprofile', '--norc', '-eo', 'pipefail', '-c', step.run], {
     cwd: evaluate(step['working-directory']),
-    env: { ...process.env, ...Object.fromEntries(variables), ...runner },
+    env: { ...process.env, ...Object.fromEntries(variables), ...runner, ...env },
     encoding: 'utf8',
   });
   const lines = readFileSync('outputs', 'utf8').split('\n').filter(Boolean);
@@ -137,4 +137,60 @@ describe('action.yml', () => {
     ]);
     expect(status).toBe(2);
   }, 60_000);
+});
+
+describe('on an old Node.js', () => {
+  /** Returns the variables of a runner whose `node` reports version 24. */
+  function enterOldRunner() {
+    enterRepository({
+      'k8s/web.yaml': lonely,
+      'old/version.cjs': "Object.defineProperty(process.versions, 'node', { value: '24.0.0' });",
+    });
+    mkdirSync('temp');
+    const script = `#!/bin/sh\nexec '${process.execPath}' -r '${resolve('old/version.cjs')}' "$@"`;
+    writeFileSync('old/node', script, { mode: 0o755 });
+    return {
+      PATH: `${resolve('old')}:${process.env.PATH}`,
+      RUNNER_OS: 'Linux',
+      RUNNER_ARCH: 'X64',
+      NODEJS_ORG_MIRROR: pathToFileURL('mirror').href,
+    };
+  }
+
+  const validate = (env) => runStep(tryStep, { command: 'validate', path: 'k8s' }, root, env);
+
+  it.each(['scripts/prepare.mjs', 'dist/bundle/commonjs/main.js'])(
+    '%s names the version that package.json requires',
+    (script) => {
+      enterOldRunner();
+      const { engines } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
+      const { status, stderr } = spawnSync('old/node', [`${root}/${script}`], { encoding: 'utf8' });
+      expect(stderr).toContain(`Node.js ${engines.node.slice('>='.length)} or later is required`);
+      expect(status).toBe(1);
+    },
+  );
+
+  it('the action downloads Node.js once, and runs on it', () => {
+    const env = enterOldRunner();
+    const [version] = /v\d+\.\d+\.\d+/.exec(readFileSync(`${root}/scripts/action-node.sh`, 'utf8'));
+    const name = `node-${version}-linux-x64`;
+    mkdirSync(`${name}/bin`, { recursive: true });
+    mkdirSync(`mirror/${version}`, { recursive: true });
+    writeFileSync(`${name}/bin/node`, `#!/bin/sh\nexec '${process.execPath}' "$@"`, {
+      mode: 0o755,
+    });
+    execFileSync('tar', ['-czf', `mirror/${version}/${name}.tar.gz`, name]);
+    const passed = { status: 0, stdout: expect.stringContaining('No errors') };
+    expect(validate(env)).toMatchObject(passed);
+    expect(validate({ ...env, NODEJS_ORG_MIRROR: pathToFileURL('absent').href })).toMatchObject(
+      passed,
+    );
+  }, 60_000);
+
+  it('the action names the required version if the download fails', () => {
+    expect(validate(enterOldRunner())).toMatchObject({
+      status: 2,
+      stdout: expect.stringContaining('::error::frontdesk needs Node.js 26'),
+    });
+  });
 });
