@@ -214,7 +214,6 @@ function explainTimeout(
   return { ...response, body: body() };
 }
 
-/** Avoids AbortSignal.any where it can, because each call leaks a little on a long-lived signal. */
 const combineSignals = (first?: AbortSignal, second?: AbortSignal): AbortSignal =>
   first && second
     ? AbortSignal.any([first, second])

@@ -4,8 +4,8 @@
 // Jest's own --watch and --coverage need its module loader, so this script provides them.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, mkdtempSync, rmSync, statfsSync, watch } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { readFileSync, mkdtempSync, rmSync, statfsSync, watch } from 'node:fs';
+import { relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fromRoot, root, sourceDirectories } from './project.mjs';
 
@@ -20,26 +20,12 @@ const commandWithout = (flag) => [
 const watchFlag = /^--watch(All)?$/;
 const coverageFlag = /^--coverage$/;
 
-/**
- * Lists a directory and all directories below it.
- *
- * @param {string} path
- * @returns {string[]}
- */
-const listDirectories = (path) => [
-  path,
-  ...readdirSync(path, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .flatMap(({ name }) => listDirectories(join(path, name))),
-];
-
 /** Each run is a new process, because Node.js cannot reload a module. */
 async function runOnEachChange() {
   for (;;) {
-    // On Linux, a recursive watch in Node.js 20 loses a file that an editor saves by replacing it.
-    const watchers = [...sourceDirectories, 'test']
-      .flatMap((directory) => listDirectories(fromRoot(directory)))
-      .map((directory) => watch(directory));
+    const watchers = [...sourceDirectories, 'test'].map((directory) =>
+      watch(fromRoot(directory), { recursive: true }),
+    );
     const changed = Promise.race(watchers.map((watcher) => once(watcher, 'change')));
     await once(spawn(process.execPath, commandWithout(watchFlag), { stdio: 'inherit' }), 'exit');
     console.error('\nWaiting for a file to change. Press Ctrl-C to stop.');

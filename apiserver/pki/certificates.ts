@@ -343,7 +343,7 @@ const secretBytes = 32;
 
 /**
  * Encodes a new key from its raw numbers, because OpenSSL's encoders take longer than key
- * generation. Exporting a new key as a JWK is not an option, because it can hang Node.js 20.
+ * generation.
  */
 function generateKeys(): GeneratedKeys {
   const pair = createECDH('prime256v1');

@@ -54,10 +54,8 @@ interface InformerContext extends InformerOptions {
 }
 
 export function startInformer(options: InformerOptions): Informer {
-  let onSynced = (): void => undefined;
-  const synced = new Promise<void>((resolve) => {
-    onSynced = resolve;
-  });
+  const { promise: synced, resolve: onSynced }: PromiseWithResolvers<void> =
+    Promise.withResolvers();
   const context: InformerContext = { ...options, isSynced: false, unreadable: new Map() };
   return {
     synced,
@@ -161,18 +159,12 @@ async function listAndWatch(
 /** Signals the end of a subscription. An AbortSignal would capture a stack trace for every kind. */
 class Subscription {
   hasEnded = false;
-  readonly ended: Promise<void>;
-  #resolve: () => void = () => undefined;
-
-  constructor() {
-    this.ended = new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
-  }
+  readonly #ended: PromiseWithResolvers<void> = Promise.withResolvers();
+  readonly ended = this.#ended.promise;
 
   end(): void {
     this.hasEnded = true;
-    this.#resolve();
+    this.#ended.resolve();
   }
 }
 

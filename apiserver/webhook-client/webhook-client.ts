@@ -16,7 +16,7 @@ import { queueFullError } from './queue-full.js';
 import { parseWebhookResponse, type WebhookResponse } from './response.js';
 import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
 import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
-import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
 import { chooseProxy } from '../../runtime/net/proxy.js';
 
 export interface WebhookEndpoint extends WebhookTlsConfig {

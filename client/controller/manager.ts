@@ -1,6 +1,6 @@
 // Starts and stops the controllers of a process, with their Lease, informers and probes.
 import { once, setMaxListeners } from 'node:events';
-import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
 import { systemClock } from '../../runtime/time/clock.js';
 import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import type { Client } from '../connect.js';

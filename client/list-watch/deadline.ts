@@ -1,6 +1,6 @@
 // Limits the time of one request. HTTP/2 pings notice a dead connection too, but HTTP/1 has none,
 // and a proxy can answer them while it forwards nothing.
-import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
 import type { Timer } from '../../runtime/time/timer.js';
 
 export class DeadConnectionError extends Error {

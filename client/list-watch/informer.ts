@@ -8,7 +8,7 @@ import type {
 import { keyOf } from '../../apiserver/apimachinery/object-key.js';
 import { checkNoMoreArguments } from '../../apiserver/object-client/check-arguments.js';
 import { assertKindRef } from '../../apiserver/object-client/target.js';
-import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
 import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import {

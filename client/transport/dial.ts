@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import type { ServerEndpoint } from '../../apiserver/kubeconfig/connection.js';
-import { forwardAbort } from '../../runtime/concurrency/any-signal.js';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
 import { openTunnel } from '../../runtime/net/proxy.js';
 import type { Timer } from '../../runtime/time/timer.js';
 import { connectionLostError, isReset } from './connection.js';

@@ -247,8 +247,6 @@ function tlsOptionsFor(
   if (url.protocol !== 'https:') return undefined;
   const trusted = skipsVerification ? [] : ca;
   return {
-    // Node.js 20 parses its own root certificates here even if `ca` is given. That is about a fifth
-    // of the CPU time of `frontdesk get`, and only verifying without OpenSSL would avoid it.
     ...clientTlsOptions({ ca: trusted, cert: keyPair?.certificate, key: keyPair?.key }),
     ALPNProtocols: ['h2', 'http/1.1'],
     rejectUnauthorized: !skipsVerification,

@@ -6,7 +6,6 @@ import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.js';
 import { sleep, type Clock } from '../../runtime/time/clock.js';
 import { StoreError, type KeyValueStore, type Revision } from '../../store/index.js';
 import type { Fence } from '../../apiserver/storage/fence.js';
-import { withAnySignal } from '../../runtime/concurrency/any-signal.js';
 import { isTimeout, type Leadership } from './leader-election.js';
 
 export interface LeaseOptions {
@@ -49,8 +48,8 @@ export function startLeaseElection(options: LeaseOptions): LeaseLeadership {
 }
 
 class LeaseElector implements LeaseLeadership {
-  readonly settled: Promise<void>;
-  #settle: () => void = () => undefined;
+  readonly #settled: PromiseWithResolvers<void> = Promise.withResolvers();
+  readonly settled = this.#settled.promise;
   readonly #options: LeaseOptions;
   readonly #key: Uint8Array;
   readonly #listeners = new Set<() => void>();
@@ -64,9 +63,6 @@ class LeaseElector implements LeaseLeadership {
   constructor(options: LeaseOptions) {
     this.#options = options;
     this.#key = encodeUtf8(options.key);
-    this.settled = new Promise((resolve) => {
-      this.#settle = resolve;
-    });
   }
 
   /** Also checks the deadline, because a suspended process may resume before its timers fire. */
@@ -111,7 +107,7 @@ class LeaseElector implements LeaseLeadership {
         await this.resign();
       }
       this.#setLeader(false);
-      this.#settle();
+      this.#settled.resolve();
       await sleep(this.#options.clock, retryMs, signal);
     }
   }
@@ -137,7 +133,7 @@ class LeaseElector implements LeaseLeadership {
     const { kvs, revision } = await store.range({ key: this.#key });
     if (kvs[0] !== undefined) {
       this.#observeLeader(decodeUtf8(kvs[0].value));
-      this.#settle();
+      this.#settled.resolve();
       await this.#waitForVacancy(revision);
       return;
     }
@@ -157,7 +153,7 @@ class LeaseElector implements LeaseLeadership {
     this.#extendDeadline(grantedAt + renewDeadlineMs);
     this.#observeLeader(identity);
     this.#setLeader(true);
-    this.#settle();
+    this.#settled.resolve();
     await this.#lead(id, won.revision);
   }
 
@@ -192,7 +188,7 @@ class LeaseElector implements LeaseLeadership {
     const cancel = clock.after(pollIntervalMs, () => {
       timeout.abort();
     });
-    await withAnySignal([signal, timeout.signal], (ended) => this.#untilDeleted(revision, ended));
+    await this.#untilDeleted(revision, AbortSignal.any([signal, timeout.signal]));
     cancel();
   }
 

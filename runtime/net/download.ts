@@ -1,11 +1,11 @@
-// Downloads a file from a URL that the user names. It uses node:http, because fetch() cannot use a
-// proxy in Node.js 20.
+// Downloads a file from a URL that the user names. It uses node:http, because fetch() takes
+// neither TLS options nor a proxy for a single request.
 import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
-import { forwardAbort } from '../concurrency/any-signal.js';
+import { forwardAbort } from '../concurrency/forward-abort.js';
 import { errorMessage } from '../text/error-message.js';
 import { readInputStream } from '../files/read-input.js';
 import { systemTimer, type Timer } from '../time/timer.js';

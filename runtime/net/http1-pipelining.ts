@@ -1,4 +1,4 @@
-// Limits HTTP/1 pipelining, and corrects how Node.js 20 to 26 handle pipelined requests. Every
+// Limits HTTP/1 pipelining, and corrects how Node.js handles pipelined requests. Every
 // HTTP/1 server in frontdesk uses this module.
 //
 // Node.js parses every request that it reads, at 15 µs and 5 KB each, and queues their responses

@@ -4,17 +4,9 @@
 import type { Socket } from 'node:net';
 
 const idleMs = 120_000;
-/**
- * The interval and count apply from Node.js 26.4. Older versions send ten probes, one second apart.
- */
 const probeIntervalMs = 15_000;
 const maxProbes = 8;
 
-interface KeepAliveSocket {
-  setKeepAlive(isOn: boolean, idleMs: number, probeIntervalMs: number, maxProbes: number): unknown;
-}
-
 export function enableTcpKeepalive(socket: Socket): void {
-  // Safe because older versions ignore the extra arguments, which our type definitions lack.
-  (socket as KeepAliveSocket).setKeepAlive(true, idleMs, probeIntervalMs, maxProbes);
+  socket.setKeepAlive(true, idleMs, probeIntervalMs, maxProbes);
 }

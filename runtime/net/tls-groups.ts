@@ -21,7 +21,7 @@ export function keyExchangeGroups(): string {
 
 function isSupported(ecdhCurve: string): boolean {
   try {
-    // Without `ca`, Node.js 20 would parse all its root certificates, which takes 25 ms.
+    // Without `ca`, Node.js would load its root certificates.
     createSecureContext({ ecdhCurve, ca: [] });
     return true;
   } catch {

@@ -81,7 +81,7 @@ interface ServerInternals {
 }
 
 /**
- * Applies `allowPartialTrustChain`, which `tls.Server` drops from its options (Node.js 20 to 26).
+ * Applies `allowPartialTrustChain`, which `tls.Server` drops from its options.
  * Call it after `createServer` and after each `setSecureContext`. If Node.js renames these
  * internals, the server falls back to requiring a root CA, so it never trusts too much.
  */

@@ -1,6 +1,5 @@
-// Runs a script with a persistent V8 code cache. Node.js's own compile cache requires a newer
-// version and includes every function that was ever called. This one includes the functions called
-// up to a point that the caller chooses.
+// Runs a script with a persistent V8 code cache. Node.js's own compile cache includes every function
+// that was ever called. This one includes the functions called up to a point that the caller chooses.
 import { isAscii } from 'node:buffer';
 import {
   accessSync,

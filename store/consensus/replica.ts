@@ -45,7 +45,7 @@ export class Replica {
   readonly #driver: Driver;
   #urlHints: ReadonlyMap<string, readonly string[]> = new Map();
   #seedMembers: readonly MemberInfo[] = [];
-  #resolveRemoved: () => void = () => undefined;
+  readonly #removed: PromiseWithResolvers<void> = Promise.withResolvers();
   #cancelTickAdvance: () => void = () => undefined;
   /** True if this member has been in the membership at any time since the process started. */
   #wasMember = false;
@@ -56,9 +56,7 @@ export class Replica {
     this.#options = options;
     this.machine = opened.machine;
     this.identity = opened.log.identity;
-    this.removed = new Promise((resolve) => {
-      this.#resolveRemoved = resolve;
-    });
+    this.removed = this.#removed.promise;
     this.requestTimeoutMs = computeRequestTimeoutMs(
       options.electionMs,
       options.limits?.timeoutBaseMs,
@@ -410,7 +408,7 @@ export class Replica {
     const isRemoved =
       this.machine.members.removed.includes(ownId) || (this.#wasMember && !isMember);
     // A removed leader keeps leading until a voter takes over. See raft/leader.ts.
-    if (isRemoved && !this.isLeader) this.#resolveRemoved();
+    if (isRemoved && !this.isLeader) this.#removed.resolve();
   }
 
   #handlers(handleRequest: PeerRequestHandler): TransportHandlers {
@@ -436,7 +434,7 @@ export class Replica {
         });
       },
       removed: () => {
-        this.#resolveRemoved();
+        this.#removed.resolve();
       },
       isEmpty,
       lostData: () => {

@@ -55,7 +55,7 @@ export class Endpoint {
     const { target, isSecure } = parseEndpoint(url, tls !== undefined);
     const address = ipAddressOf(target);
     const options = {
-      // grpc-js always sends an SNI name, and Node.js 26 rejects an IP address as one.
+      // grpc-js always sends an SNI name, and Node.js rejects an IP address as one.
       ...(address !== undefined && { 'grpc.ssl_target_name_override': 'etcd.invalid' }),
       'grpc.keepalive_time_ms': keepaliveMs,
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,

@@ -221,8 +221,7 @@ export class Http2Connections {
       const refill = ((nowMs - sinceMs) * maxControlFramesPerSecond) / 1000;
       tokens = Math.min(maxControlFrameBurst, tokens + refill) - 1;
       sinceMs = nowMs;
-      // Defer, because Node.js 20 loops forever if a session is destroyed while it is dispatching
-      // frames.
+      // The socket is destroyed later, because nghttp2 is still dispatching its frames.
       if (tokens < 0) setImmediate(() => socket.destroy());
     };
     session.on('ping', onControlFrame);

@@ -30,12 +30,6 @@ import { handleUpgrades } from './upgrade.js';
 import { closeIfReserved } from '../../../runtime/process/file-descriptors.js';
 import type { Memory } from '../../../runtime/memory/memory.js';
 
-/**
- * Skips the stream events of a request without a body. Node.js 20 ignores this option, and its
- * types do not have it.
- */
-const newerNodeOptions = { optimizeEmptyRequests: true };
-
 export interface ListenerConfig {
   readonly bindAddress: string;
   /** 0 selects a free port. */
@@ -292,7 +286,8 @@ function createHttpsServer(config: ListenerConfig): Server {
       keepAliveTimeout: idleTimeoutMs,
       connectionsCheckingInterval: 5000,
       noDelay: true,
-      ...newerNodeOptions,
+      // This skips the stream events of a request without a body.
+      optimizeEmptyRequests: true,
       ALPNProtocols: [...(config.maxHttp2Streams > 0 ? ['h2'] : []), 'http/1.1'],
     }),
   );

@@ -36,8 +36,7 @@ export function handleUpgrades(
     socket.unshift(Buffer.concat([headersWithoutUpgrade(request), head]));
     server.emit('secureConnection', socket);
   };
-  // Node.js 26 consumes the body of a request that it upgrades, so that request could not be parsed
-  // again. Versions that lack this callback leave the body in the socket.
+  // Node.js consumes the body of a request that it upgrades, so it could not be parsed again.
   const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean => !hasBody(headers);
   Object.assign(server, { shouldUpgradeCallback });
   server.on('upgrade', withHeaderLimit(server, onUpgrade));

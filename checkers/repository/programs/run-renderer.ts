@@ -1,6 +1,5 @@
 // Runs kustomize or `helm template`, within the limits that all renderings of a process share.
 import { availableParallelism } from 'node:os';
-import { withAnySignal } from '../../../runtime/concurrency/any-signal.js';
 import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
 import { Command, type CommandEnd } from '../../command.js';
 import { workingDirectory } from '../files/working-directory.js';
@@ -34,16 +33,12 @@ export function runRenderer(
   return limiter.run(async () => {
     signal?.throwIfAborted();
     const timeout = AbortSignal.timeout(timeoutMs);
-    const end = await withAnySignal(
-      [timeout, signal ?? timeout],
-      (either) =>
-        new Command(command, {
-          env: { ...goSettings, ...env },
-          cwd,
-          signal: either,
-          output: { type: 'capture' },
-        }).ended,
-    );
+    const end = await new Command(command, {
+      env: { ...goSettings, ...env },
+      cwd,
+      signal: signal ? AbortSignal.any([timeout, signal]) : timeout,
+      output: { type: 'capture' },
+    }).ended;
     signal?.throwIfAborted();
     if (!timeout.aborted) return end;
     return { type: 'timed-out', description: `did not end within ${timeoutMs / 1000} s` };

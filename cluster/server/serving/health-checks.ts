@@ -14,14 +14,12 @@ import type { OpenStore } from '../storage-backend/types.js';
 
 export class ServerState {
   isStopping = false;
-  #resolveReady: () => void = () => undefined;
+  readonly #ready: PromiseWithResolvers<void> = Promise.withResolvers();
   /** Resolves when startup is complete. */
-  readonly ready = new Promise<void>((resolve) => {
-    this.#resolveReady = resolve;
-  });
+  readonly ready = this.#ready.promise;
 
   becomeReady(): void {
-    this.#resolveReady();
+    this.#ready.resolve();
   }
 }
 

@@ -15,10 +15,7 @@ import { openMember } from '../../../store/index.js';
 export async function openStore(config: Config, deps: OpenStoreDeps): Promise<OpenStore> {
   const { host, clock, random, signal, log, trace, onClusterEvent, faultInjector } = deps;
   if (config.etcd) return openEtcdStore(config, config.etcd, deps);
-  let fail: (error: unknown) => void = () => undefined;
-  const failed = new Promise<never>((_resolve, reject) => {
-    fail = reject;
-  });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   // The caller awaits `failed` later. Until then, a rejection must not count as unhandled.
   failed.catch(() => undefined);
   const { storage } = host;

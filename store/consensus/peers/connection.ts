@@ -222,7 +222,7 @@ export interface OpenCall {
   readonly response: Promise<Buffer>;
 }
 
-/** Node.js 20 loops forever if a session is closed while it is delivering data. */
+/** A caller may run inside a callback of nghttp2, where closing the session can hang Node.js. */
 const defer = setImmediate;
 
 export function cancelCall(stream: ClientHttp2Stream): void {

@@ -36,10 +36,7 @@ export function sendGatewayError(
   response.end(JSON.stringify({ error: message, message, code }));
 }
 
-/**
- * Whether the client has gone. An HTTP/2 response has no `destroyed` of its own, and on Node.js 20.19
- * it throws if its headers are sent after the stream has closed.
- */
+/** Whether the client has gone. An HTTP/2 response has no `destroyed` of its own. */
 export function isDisconnected(response: ServerResponse): boolean {
   const anyResponse: unknown = response;
   if (!(anyResponse instanceof Http2ServerResponse)) return response.destroyed;

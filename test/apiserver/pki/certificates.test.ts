@@ -1,7 +1,4 @@
 import { X509Certificate } from 'node:crypto';
-// On Node 20, the module stays partly initialized for later importers if toLegacyObject() loads it
-// first.
-import 'node:tls';
 import { describe, expect, it } from '@jest/globals';
 import {
   createCa,

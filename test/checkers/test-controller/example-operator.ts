@@ -5,7 +5,7 @@ import { root } from './sweep.js';
 
 const example = join(root, 'docs/examples/operator');
 
-/** Returns the arguments of the sweep. It bundles the operator, as Node.js 20 cannot run TypeScript. */
+/** Returns the arguments of the sweep. The operator is bundled, because each run starts it again. */
 export async function exampleOperatorArguments(directory: string): Promise<string[]> {
   const outfile = join(directory, 'operator.mjs');
   await build({

@@ -227,7 +227,7 @@ describe('the control plane', () => {
     // Even short-lived processes write the code cache, so that the next start is fast. An unbundled
     // build writes none.
     const cacheFiles = await readdir(join(assets, 'compiled')).catch(() => []);
-    // Node.js 22 and later keep their own compile cache in the same directory.
+    // Node.js keeps its own compile cache in the same directory.
     expect(cacheFiles.filter((name) => name.startsWith('frontdesk-'))).toHaveLength(
       program.includes('bundle') ? 2 : 0,
     );

@@ -26,7 +26,7 @@ export class RawClient {
     this.#client = new Client(new URL(url).host, channel, {
       'grpc.max_receive_message_length': -1,
       'grpc.use_local_subchannel_pool': 1,
-      // grpc-js always sends an SNI name, and Node.js 26 rejects an IP address as one.
+      // grpc-js always sends an SNI name, and Node.js rejects an IP address as one.
       'grpc.ssl_target_name_override': 'localhost',
       ...options,
     });

@@ -3,7 +3,6 @@ import { request } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { withAnySignal } from '../../../../runtime/concurrency/any-signal.js';
 import { connectTlsTo } from '../../../../runtime/net/proxy.js';
 
 const maxBytes = 512 * 1024;
@@ -19,11 +18,7 @@ export const fetchJson = (
   shutdownSignal: AbortSignal,
   ms = timeoutMs,
 ): Promise<JsonObject> =>
-  // AbortSignal.any is avoided: on Node.js 20, a timeout signal that only it references is garbage
-  // collected.
-  withAnySignal([shutdownSignal, AbortSignal.timeout(ms)], (signal) =>
-    fetchWithRedirects(url, tls, signal),
-  );
+  fetchWithRedirects(url, tls, AbortSignal.any([shutdownSignal, AbortSignal.timeout(ms)]));
 
 async function fetchWithRedirects(
   url: string,

@@ -12,7 +12,6 @@ import { checkResponseKind } from '../../../webhook-client/response-kind.js';
 import { isQueueFull } from '../../../webhook-client/queue-full.js';
 import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import { withAnySignal } from '../../../../runtime/concurrency/any-signal.js';
 import type { Attributes, Decision, ResolvedRules } from '../authorizer.js';
 import { emptyResolvedRules, type Mode } from '../always-allow-deny.js';
 import { evaluateMatchConditions } from './match-conditions.js';
@@ -97,21 +96,18 @@ export class WebhookAuthorizer implements Mode {
       spec: convertSpec(version, spec),
     };
     const body = stringifyJson({ ...review, status: { allowed: false } });
-    const signals = waiter === undefined ? [signal] : [signal, waiter.signal];
-    return withAnySignal(signals, (combinedSignal) =>
-      callWithRetry(client, endpoint, body, {
-        clock,
-        signal: combinedSignal,
-        fairnessKey: clientKey,
-        timeoutMs,
-        onAttempt: (result, seconds) => {
-          metrics.recordCall(name, result, seconds);
-        },
-        onGiveUp: (result) => {
-          if (!failsClosed && result !== 'canceled') metrics.recordFailOpen(name, result);
-        },
-      }),
-    );
+    return callWithRetry(client, endpoint, body, {
+      clock,
+      signal: waiter === undefined ? signal : AbortSignal.any([signal, waiter.signal]),
+      fairnessKey: clientKey,
+      timeoutMs,
+      onAttempt: (result, seconds) => {
+        metrics.recordCall(name, result, seconds);
+      },
+      onGiveUp: (result) => {
+        if (!failsClosed && result !== 'canceled') metrics.recordFailOpen(name, result);
+      },
+    });
   }
 
   #failureDecision(error: string): Decision {
