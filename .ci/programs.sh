@@ -93,9 +93,11 @@ with_helm3() {
   PATH="$scratch/helm3/bin:$PATH" "$@"
 }
 
-# with_node VERSION COMMAND...: runs a command with that version of Node.js. Inside the project, the
-# package would shadow `node` in every npm script.
-with_node() {
-  npm install --silent --no-audit --no-fund --prefix "$scratch/node-$1" "node@$1"
-  PATH="$scratch/node-$1/node_modules/node/bin:$PATH" "${@:2}"
+# The executable must carry the license of Node.js, which some installations leave out.
+need_node_license() {
+  [ ! -e "$(dirname "$(node -p process.execPath)")/../LICENSE" ] || return 0
+  local package
+  package=node-$(node -p 'process.platform + "-" + process.arch')
+  npm install --silent --ignore-scripts --prefix "$scratch/node" "$package@$(node -p process.versions.node)"
+  export NODE_LICENSE_FILE="$scratch/node/node_modules/$package/LICENSE"
 }

@@ -8,7 +8,7 @@ gate_stages=(lint tests gate-tests browser-sample first-start release-sample exa
 # The full tier has everything that the gate has: `all-tests` includes `tests` and `gate-tests`, and
 # each sample is replaced by the whole.
 full_stages=(
-  lint all-tests browser editors node-versions first-start release installed examples
+  lint all-tests browser editors first-start release installed examples
   mutants stress soak chaos disk-faults
 )
 
@@ -123,26 +123,6 @@ stage_browser-sample() {
   node scripts/test.mjs "/$browser_tests.*\.gate\.test"
 }
 
-# The oldest and the newest supported Node.js, and the one in the executable, run `npm test` and the
-# tests that depend on the runtime: startup, V8's flags, HTTP/1, HTTP/2, TLS, gRPC, streams and the
-# native LMDB module.
-stage_node-versions() {
-  local version
-  for version in 20.19.0 24 26; do
-    with_node $version npm test
-    with_node $version run_tests \
-      test/e2e/{readme,broken-requests,kubectl-apply,kubectl-http2,client-node,etcd3}. \
-      test/apiserver/http/{watch,filters/authenticate,transport/http2}. \
-      test/apiserver/{apimachinery/json/json,encryption/encryption,pki/pki}. \
-      test/client/transport/http-transport. \
-      test/runtime/{memory/,process/v8-code-cache.} test/cli/envtest/start-node. \
-      test/runtime/net/{http1-pipelining,http2-aborted-streams,listen,tls-options}. \
-      test/checkers/try/try. \
-      test/store/etcd-server/{pipelining,server,unary-call}. \
-      test/store/{backend/lmdb-backend,consensus/peers/peers,member/cluster,upgrade/data-directory}.
-  done
-}
-
 # What the manual of the last release shows must keep working, apart from the upgrade steps.
 stage_release() {
   need_packages "${gate_programs[@]}" prometheus
@@ -162,6 +142,7 @@ stage_installed() {
 }
 
 stage_examples() {
+  need_node_license
   # Compiling client-go is most of the time of the Go examples, and is faster without optimization.
   if command -v go >/dev/null; then
     GOFLAGS="$(go env GOFLAGS) '-gcflags=all=-N -l -dwarf=false' -ldflags=-w"

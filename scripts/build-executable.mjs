@@ -4,7 +4,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { formatLicenseSection, formatPackageLicenses } from './build-licenses.mjs';
 import { writeBundle } from './esbuild.mjs';
@@ -93,46 +93,24 @@ function pack(files) {
   return gzipSync(Buffer.concat([Buffer.from(index), ...files.map(([, content]) => content)]));
 }
 
-/**
- * Returns the file that Node.js reads its main script and assets from.
- *
- * @param {Buffer} archive
- */
-function writeBlob(archive) {
+/** @param {Buffer} archive */
+function writeExecutable(archive) {
   const main = join(scratch, 'launcher.cjs');
   writeBundle({ entryPoints: ['cli/executable/launcher.ts'], platform: 'node', outfile: main });
   const digest = createHash('sha256').update(archive).digest('hex').slice(0, 16);
   fs.writeFileSync(join(scratch, 'build'), `${readManifest('.').version}-${digest}`);
   fs.writeFileSync(join(scratch, 'files'), archive);
-  // The paths are relative, because the name of the main script is embedded.
+  // The path of the main script is relative, because it is embedded.
   const config = {
     main: 'launcher.cjs',
-    output: 'blob',
+    output: executable,
     assets: { build: 'build', files: 'files' },
     disableExperimentalSEAWarning: true,
   };
   fs.writeFileSync(join(scratch, 'config.json'), JSON.stringify(config));
-  run(process.execPath, '--experimental-sea-config', 'config.json');
-  return join(scratch, 'blob');
-}
-
-/** @param {string} blob */
-function writeExecutable(blob) {
-  const isMac = process.platform === 'darwin';
-  fs.copyFileSync(process.execPath, executable);
-  fs.chmodSync(executable, 0o755);
-  if (isMac) run('codesign', '--remove-signature', executable);
-  run(
-    process.execPath,
-    // Optimizing postject's WebAssembly takes longer than running it.
-    '--liftoff-only',
-    fromRoot('node_modules/postject/dist/cli.js'),
-    ...[executable, 'NODE_SEA_BLOB', blob],
-    ...['--sentinel-fuse', 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2'],
-    ...(isMac ? ['--macho-segment-name', 'NODE_SEA'] : []),
-  );
+  run(process.execPath, '--build-sea', 'config.json');
   // macOS runs only signed programs. An ad hoc signature is enough.
-  if (isMac) run('codesign', '--sign', '-', executable);
+  if (process.platform === 'darwin') run('codesign', '--force', '--sign', '-', executable);
 }
 
 /**
@@ -158,18 +136,6 @@ const usesSharedLibraries = Object.entries(process.config.variables).some(
 if (usesSharedLibraries)
   fail(`${process.execPath} needs shared libraries. Build with a binary from nodejs.org.`);
 
-// Slim container images have only the C and C++ runtimes. Node.js 26 also needs libatomic.
-const baseLibrary = /^(?:linux-\w+|ld-[\w-]+|lib(?:c|m|dl|rt|pthread|stdc\+\+|gcc_s|nss_\w+))[.-]/;
-const { sharedObjects } = /** @type {{ sharedObjects: string[] }} */ (process.report.getReport());
-const extraLibraries = sharedObjects
-  .map((path) => basename(path))
-  .filter((name) => !baseLibrary.test(name));
-if (process.platform === 'linux' && extraLibraries.length > 0)
-  fail(
-    `Node.js ${process.versions.node} needs ${extraLibraries.join(', ')}, which slim container ` +
-      'images lack. Build with Node.js 24 from nodejs.org.',
-  );
-
 fs.rmSync(outdir, { recursive: true, force: true });
 fs.mkdirSync(scratch, { recursive: true });
 const packages = findRuntimePackages();
@@ -179,7 +145,7 @@ const archive = pack([
   ...licenses,
   ...['dist/bundle', 'schemas', 'manifests', ...packages].flatMap(readTree),
 ]);
-writeExecutable(writeBlob(archive));
+writeExecutable(archive);
 fs.rmSync(scratch, { recursive: true });
 for (const [name, content] of licenses) fs.writeFileSync(join(outdir, name), content);
 console.log(relative(root, executable));

@@ -12,6 +12,9 @@ import { runStep } from './run-step.mjs';
 const source = 'editors/vscode';
 const outdir = 'dist/vscode';
 
+/** This is the runtime of the oldest supported VS Code. See editors/README.md. */
+const editorOptions = { ...nodeOptions, target: 'node22' };
+
 /** The server reads these at run time, by their paths in the npm package. */
 const dataFiles = ['schemas', 'dist/bundle/type-checks.txt', 'dist/bundle/input-checks.txt'];
 
@@ -46,14 +49,14 @@ runStep("checking the extension's types", [process.execPath, compiler, '--projec
 rmSync(fromRoot(outdir), { recursive: true, force: true });
 
 const client = writeBundle({
-  ...nodeOptions,
+  ...editorOptions,
   entryPoints: [join(source, 'extension.ts')],
   outfile: join(outdir, 'extension.cjs'),
   external: ['vscode'],
   sourcemap: false,
 });
 const server = writeBundle({
-  ...nodeOptions,
+  ...editorOptions,
   stdin: {
     contents: "import { lsp } from './cli/lsp/lsp.ts'; await lsp(process.argv.slice(2));",
     resolveDir: root,

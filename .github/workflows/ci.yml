@@ -40,7 +40,7 @@ jobs:
           echo "stages=$(.ci/run --list "${tier[@]}" | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
           echo "is-full=$IS_FULL" >>"$GITHUB_OUTPUT"
 
-  # The runner's image has Chrome, Java, Maven and Python.
+  # The runner's image has Chrome and Maven.
   stage:
     needs: plan
     name: ${{ matrix.stage }}
@@ -57,13 +57,22 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - if: matrix.stage == 'examples'
         uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.27'
           cache-dependency-path: docs/examples/*/go.sum
+      - if: matrix.stage == 'examples'
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - if: matrix.stage == 'examples'
+        uses: actions/setup-python@v6
+        with:
+          python-version: '3.15'
       - uses: ./.github/actions/prepare-runner
       - run: .ci/run ${{ matrix.stage }}
 
@@ -78,7 +87,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: .ci/run installed
 
@@ -93,13 +102,13 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      # The executable embeds this runtime, and Node.js 26 needs libatomic, which slim images lack.
+      # The executable embeds this runtime.
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-python@v6
         with:
-          python-version: '3.12'
+          python-version: '3.15'
       - name: Check that the tag matches the version
         if: github.ref_type == 'tag'
         run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
