@@ -32,6 +32,12 @@ export interface BucketEntry {
   readonly value: Uint8Array;
 }
 
+/** An entry of the `key` bucket, whose KeyValue may lack its value. */
+export interface Outline extends BucketEntry {
+  /** The size of the complete KeyValue. */
+  readonly recordBytes: number;
+}
+
 /**
  * A consistent read-only view as of one commit. It must be closed, because the file cannot reuse
  * its pages and keeps growing until then.
@@ -51,21 +57,24 @@ export interface BackendView {
 export interface Backend {
   /** True if nothing is persisted, so commits are cheap and may run immediately. */
   readonly volatile: boolean;
-  /** The error of the first view that has failed `verify`. */
+  /** The first damage that a read or a view's `verify` has found. */
   readonly damage?: Error | undefined;
   get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined;
   /**
    * Iterates over the entries with key >= start. The bucket must not change during the iteration.
    */
   scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
-  /** Like `scan`, but saves a copy: each value is valid only until the next read of any backend. */
-  scanWithoutCopies?(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
+  /** A faster `scan` of the `key` bucket. Each value is valid until the next read of any backend. */
+  scanOutlines?(start: Uint8Array): Iterable<Outline>;
   commit(writes: readonly BackendWrite[]): Promise<void>;
   /** Returns a view as of the latest finished commit. */
   view(): BackendView;
-  /** Returns the size on disk or in memory, including free pages. */
+  /**
+   * Returns the size on disk or in memory, including free pages. A compressed value counts with its
+   * original size, so that the quota still limits the memory and the size of a snapshot.
+   */
   fileBytes(): number;
-  /** Returns the size of the pages that hold data. */
+  /** Returns the part of `fileBytes` that is not free. */
   bytesInUse(): number;
   /** Rewrites the file without its free pages. Commits wait meanwhile, and views stay valid. */
   defragment(): Promise<void>;

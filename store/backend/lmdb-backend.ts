@@ -1,7 +1,7 @@
 // The on-disk backend, in one LMDB file. Defragmentation replaces the file with a compacted copy,
 // because LMDB cannot compact in place. Reads continue and views stay valid during it, while
 // commits wait. After a crash at any step, the database is either the old file or the copy, and
-// both hold the same data.
+// both hold the same data. Defragmentation also converts a database of an earlier format.
 import { join } from 'node:path';
 import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
 import { lmdbOpener, type LmdbFile } from './lmdb-file.js';
@@ -16,7 +16,9 @@ import {
   type Backend,
   type BackendView,
   type BackendWrite,
+  type Outline,
 } from './backend.js';
+import { currentFormat, type FormatVersion, type StorageFormat } from './storage-format.js';
 
 export interface LmdbOptions {
   /** Whether a commit waits for fsync. Defaults to true. */
@@ -28,6 +30,8 @@ export interface LmdbOptions {
   /** Called after a damaged meta page was replaced. */
   readonly onRepair?: (path: string) => void;
   readonly files?: FileSteps;
+  /** The format of the member's directory. Defaults to that of a new one. */
+  readonly format?: StorageFormat | undefined;
 }
 
 /** Opens or creates the database in `dir`. The caller must hold the data directory's lock. */
@@ -45,7 +49,11 @@ export async function openLmdbBackend(
   const checksums = options.skipsCheck === true ? undefined : checkBackendFile(path);
   if (repairMetaPage(path)) options.onRepair?.(path);
   const { waitsForDisk = true, isTemporary = false } = options;
-  const open = await lmdbOpener({ waitsForDisk, isTemporary });
+  const damage: DamageRecord = {};
+  const onDamage = (error: Error): void => {
+    damage.first ??= error;
+  };
+  const open = await lmdbOpener({ waitsForDisk, isTemporary, onDamage });
   const file = open(path);
   try {
     await file.created();
@@ -55,14 +63,27 @@ export async function openLmdbBackend(
     await file.close();
     throw commitFailure(error);
   }
-  return new LmdbBackend(dir, file, open, files);
+  return new LmdbBackend(dir, file, { open, files, damage, format: options.format });
+}
+
+interface DamageRecord {
+  first?: Error;
+}
+
+interface LmdbBackendDeps {
+  readonly open: (path: string) => LmdbFile;
+  readonly files: FileSteps;
+  /** The files that `open` returns report their damage here. */
+  readonly damage: DamageRecord;
+  readonly format: StorageFormat | undefined;
 }
 
 const copyName = 'db.defrag';
 
 export class LmdbBackend implements Backend {
   readonly volatile = false;
-  damage: Error | undefined;
+  readonly #damage: DamageRecord;
+  readonly #format: StorageFormat | undefined;
   readonly #dir: string;
   readonly #open: (path: string) => LmdbFile;
   readonly #files: FileSteps;
@@ -74,12 +95,22 @@ export class LmdbBackend implements Backend {
   readonly #retired = new Set<Promise<void>>();
   #failure: { readonly cause: unknown } | undefined;
 
-  constructor(dir: string, file: LmdbFile, open: (path: string) => LmdbFile, files: FileSteps) {
+  constructor(dir: string, file: LmdbFile, { open, files, damage, format }: LmdbBackendDeps) {
+    this.#damage = damage;
+    this.#format = format;
     this.#dir = dir;
     this.#file = file;
     this.#open = open;
     this.#files = files;
     this.#databaseFiles = new DatabaseFiles(dir, files);
+  }
+
+  get damage(): Error | undefined {
+    return this.#damage.first;
+  }
+
+  get #formatVersion(): FormatVersion {
+    return this.#format?.formatVersion ?? currentFormat;
   }
 
   get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
@@ -90,18 +121,16 @@ export class LmdbBackend implements Backend {
     return this.#file.scan(bucket, start);
   }
 
-  scanWithoutCopies(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
-    return this.#file.scanWithoutCopies(bucket, start);
+  scanOutlines(start: Uint8Array): Iterable<Outline> {
+    return this.#file.scanOutlines(start);
   }
 
   commit(writes: readonly BackendWrite[]): Promise<void> {
-    return this.#enqueue(() => this.#file.commit(writes));
+    return this.#enqueue(() => this.#file.commit(writes, this.#formatVersion));
   }
 
   view(): BackendView {
-    return this.#file.view((error) => {
-      this.damage ??= error;
-    });
+    return this.#file.view();
   }
 
   fileBytes(): number {
@@ -118,8 +147,12 @@ export class LmdbBackend implements Backend {
       let path: string;
       try {
         this.#files.remove(copy);
-        if ((await this.#file.copyTo(copy)) === 'has-leaked-pages') await this.#copyEntriesTo(copy);
+        const isConversion = this.#formatVersion !== currentFormat;
+        if (isConversion || (await this.#file.copyTo(copy)) === 'has-leaked-pages')
+          await this.#copyEntriesTo(copy);
         this.#files.sync(copy);
+        // This comes as late as possible, so that a failed copy leaves a rollback possible.
+        if (isConversion) await this.#format?.upgradeFormat();
         path = this.#databaseFiles.replace(copy);
       } catch (error) {
         // The old file is unchanged and stays in use.
@@ -147,14 +180,14 @@ export class LmdbBackend implements Backend {
     this.#databaseFiles.removeSuperseded();
   }
 
-  /** This is slower than LMDB's copy, but works on a file that has a leaked page. */
+  /** This is slower than LMDB's copy, but compresses, and works on a file with a leaked page. */
   async #copyEntriesTo(path: string): Promise<void> {
     this.#files.remove(path);
     const copy = this.#open(path);
     const view = this.view();
     try {
       await copy.created();
-      for (const writes of readInBatches(view)) await copy.commit(writes);
+      for (const writes of readInBatches(view)) await copy.commit(writes, currentFormat);
       // The copy has computed new checksums, which would hide any damage.
       await view.verify?.();
     } finally {

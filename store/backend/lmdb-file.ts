@@ -1,10 +1,10 @@
 // One open LMDB file with named buckets. Views (read transactions) keep it open until they are
-// closed, even after another file has replaced it.
+// closed, even after another file has replaced it. Reads return the original of a compressed value.
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { appendFileSync, chmodSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers';
-import type { Database, RootDatabase } from 'lmdb';
+import type { Database, RootDatabase, Transaction } from 'lmdb';
 import { requireAddressSpace } from './address-space.js';
 import {
   bucketNames,
@@ -12,16 +12,19 @@ import {
   type BackendWrite,
   type BucketEntry,
   type BucketName,
+  type Outline,
 } from './backend.js';
-import { Checksums, checksumsKey, entryChecksum } from './checksums.js';
+import { Checksums, checksumsKey } from './checksums.js';
+import { compressValue, decompressValue, readOutline } from './compressed-value.js';
 import { keyToString } from './sorted-map.js';
+import { currentFormat, type FormatVersion } from './storage-format.js';
 import { storedKey } from './stored-key.js';
 import { DataDirError, describeError } from '../data-dir.js';
 import { BackendDamagedError } from '../recovery-advice.js';
 
 type Bucket = Database<Uint8Array, Uint8Array>;
 
-/** A write with its stored key. */
+/** A write with its stored key and value. */
 interface PlannedWrite {
   readonly bucket: BucketName;
   readonly key: Uint8Array;
@@ -35,6 +38,8 @@ export interface LmdbFileOptions {
   readonly waitsForDisk: boolean;
   /** If true, the file may be deleted while it is open, and commits do not update its size. */
   readonly isTemporary: boolean;
+  /** Called with each BackendDamagedError before a read or a verification throws it. */
+  readonly onDamage: (error: Error) => void;
 }
 
 /**
@@ -52,10 +57,7 @@ const mapHeadroomBytes = 128 * 2 ** 20;
 const freeListOptions = { maxFreeSpaceToRetain: 0 };
 
 /** Loads LMDB and returns a function that opens or creates a file synchronously. */
-export async function lmdbOpener({
-  waitsForDisk,
-  isTemporary,
-}: LmdbFileOptions): Promise<(path: string) => LmdbFile> {
+export async function lmdbOpener(options: LmdbFileOptions): Promise<(path: string) => LmdbFile> {
   const { open } = await import('lmdb').catch((cause: unknown) => {
     throw new Error(
       `cannot load the native package lmdb, which must be installed, and external to any bundle: ${describeError(cause)}`,
@@ -77,8 +79,7 @@ export async function lmdbOpener({
       mapSize: mapBytes,
       // A commit is one fsync'd transaction: the default would resolve before the flush.
       overlappingSync: false,
-      noSync: !waitsForDisk,
-      noMemInit: true,
+      noSync: !options.waitsForDisk,
       // Automatic batches have an internal promise, whose rejection on a disk error would be
       // unhandled and end the process before the error could be reported.
       eventTurnBatching: false,
@@ -88,7 +89,7 @@ export async function lmdbOpener({
     const openBucket = (name: string): Bucket =>
       root.openDB<Uint8Array, Uint8Array>({ name, ...binary });
     const buckets = new Map(bucketNames.map((name) => [name, openBucket(name)]));
-    return new LmdbFile(path, root, buckets, isTemporary);
+    return new LmdbFile(path, root, buckets, options);
   };
 }
 
@@ -98,8 +99,8 @@ const lockFileBytes = 12_288;
 /** Covers the empty buckets and the first commits. */
 const newDatabaseBytes = 512 * 1024;
 
-/** A commit yields to the event loop after it has computed the checksums of this much data. */
-const checksumSliceBytes = 8 << 20;
+/** A commit yields to the event loop after it has compressed or checksummed this much data. */
+const sliceBytes = 8 << 20;
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 
@@ -123,7 +124,7 @@ function reserveSpace(path: string): void {
 
 export class LmdbFile {
   readonly #path: string;
-  readonly #isTemporary: boolean;
+  readonly #options: LmdbFileOptions;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #buckets: ReadonlyMap<string, Bucket>;
   /** This is not a set of transactions, because views with no commit between them share one. */
@@ -131,6 +132,8 @@ export class LmdbFile {
   /** An upper bound of the keys of each bucket that was written to. */
   readonly #lastKeys = new Map<string, Uint8Array>();
   #sizeBytes: number;
+  #savedBytes: number;
+  #peakBytes = 0;
   #mapBytes = 0;
   #whenViewsClosed: (() => void) | undefined;
 
@@ -138,17 +141,22 @@ export class LmdbFile {
     path: string,
     root: RootDatabase<Uint8Array, Uint8Array>,
     buckets: ReadonlyMap<string, Bucket>,
-    isTemporary: boolean,
+    options: LmdbFileOptions,
   ) {
-    this.#isTemporary = isTemporary;
+    this.#options = options;
     this.#root = root;
     this.#buckets = buckets;
     this.#path = path;
     this.#sizeBytes = statSync(path).size;
+    this.#savedBytes = this.#storedChecksums()?.savedBytes ?? 0;
   }
 
+  /**
+   * The size that the file would have without compression. Like the file, it does not shrink while
+   * the file is open.
+   */
   get sizeBytes(): number {
-    return this.#sizeBytes;
+    return Math.max(this.#peakBytes, this.#sizeBytes + this.#savedBytes);
   }
 
   /** Resolves when the transaction that creates the buckets is on disk. */
@@ -163,38 +171,67 @@ export class LmdbFile {
    */
   async ensureChecksums(computed?: Checksums): Promise<void> {
     if (!this.#storedChecksums())
-      await this.#commit([], computed ?? (await Checksums.compute(this)));
+      await this.#commit([], computed ?? (await this.#computeChecksums()));
+  }
+
+  #computeChecksums(): Promise<Checksums> {
+    return Checksums.compute({ scan: (bucket, start) => this.#scanStored(bucket, start) });
   }
 
   #storedChecksums(): Checksums | undefined {
     return Checksums.decode(this.#root.getBinary(checksumsKey), readStats(this.#root).lastTxnId);
   }
 
-  get(bucket: string, key: Uint8Array): Uint8Array | undefined {
-    return this.#bucket(bucket).getBinary(storedKey(key));
+  get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
+    const stored = this.#bucket(bucket).getBinary(storedKey(key));
+    return stored && this.#decompress(bucket, stored);
   }
 
-  scan(bucket: string, start?: Uint8Array): Iterable<BucketEntry> {
-    return this.#bucket(bucket).getRange(start ? { start } : {});
+  *scan(bucket: BucketName, start?: Uint8Array, transaction?: Transaction): Iterable<BucketEntry> {
+    for (const { key, value } of this.#scanStored(bucket, start, transaction))
+      yield { key, value: this.#decompress(bucket, value) };
   }
 
-  *scanWithoutCopies(name: string, start?: Uint8Array): Iterable<BucketEntry> {
-    const bucket = this.#bucket(name);
-    for (const key of bucket.getKeys(start ? { start } : {})) {
-      const value = getWithoutCopy(bucket, key);
-      assert(value !== undefined, 'a bucket must not change during a scan');
-      yield { key, value };
+  *scanOutlines(start: Uint8Array): Iterable<Outline> {
+    const bucket = this.#bucket('key');
+    for (const key of bucket.getKeys({ start })) {
+      const stored = getWithoutCopy(bucket, key);
+      assert(stored !== undefined, 'a bucket must not change during a scan');
+      const { value, recordBytes } = readOutline(stored);
+      yield { key, value, recordBytes };
     }
   }
 
+  #scanStored(
+    bucket: BucketName,
+    start?: Uint8Array,
+    transaction?: Transaction,
+  ): Iterable<BucketEntry> {
+    const range = { ...(start && { start }), ...(transaction && { transaction }) };
+    return this.#bucket(bucket).getRange(range);
+  }
+
+  #decompress(bucket: BucketName, stored: Uint8Array): Uint8Array {
+    const value = decompressValue(bucket, stored);
+    if (value === 'damaged') throw this.#damaged('the checksum of a compressed value is wrong');
+    return value;
+  }
+
+  readonly #damaged = (reason: string): Error => {
+    const error = new BackendDamagedError(this.#path, reason);
+    this.#options.onDamage(error);
+    return error;
+  };
+
   /** Calls must not overlap. */
-  async commit(writes: readonly BackendWrite[]): Promise<void> {
+  async commit(originals: readonly BackendWrite[], format: FormatVersion): Promise<void> {
+    const writes = format === 2 ? originals : await compressWrites(originals);
     this.#checkMapCanGrow(writes);
     const planned = writes.map(({ bucket, key: fullKey, value }): PlannedWrite => {
       const key = storedKey(fullKey);
       return { bucket, key, value, isAppend: value !== undefined && this.#isLast(bucket, key) };
     });
-    const checksums = this.#storedChecksums() ?? (await Checksums.compute(this));
+    const checksums = this.#storedChecksums() ?? (await this.#computeChecksums());
     await this.#updateChecksums(checksums, planned);
     if (await this.#commit(planned, checksums)) return;
     // An append fails only if another process wrote to the file. The writes must not be lost.
@@ -216,10 +253,10 @@ export class LmdbFile {
       if (later?.has(keyToString(key)) === true) continue;
       if (!isAppend) laterKeys.set(bucket, (later ?? new Set<string>()).add(keyToString(key)));
       const old = isAppend ? undefined : getWithoutCopy(this.#bucket(bucket), key);
-      if (old) checksums.add(bucket, -entryChecksum(key, old));
-      if (value) checksums.add(bucket, entryChecksum(key, value));
+      if (old) checksums.remove(bucket, key, old);
+      if (value) checksums.add(bucket, key, value);
       bytes += (old?.length ?? 0) + (value?.length ?? 0);
-      if (bytes < checksumSliceBytes) continue;
+      if (bytes < sliceBytes) continue;
       bytes = 0;
       await new Promise(setImmediate);
     }
@@ -259,7 +296,9 @@ export class LmdbFile {
     const [, ...results] = await Promise.all([committed, ...appends]).catch(throwCommitError);
     // Reads in this same event-loop iteration must see the commit.
     this.#root.resetReadTxn();
-    if (!this.#isTemporary) this.#sizeBytes = statSync(this.#path).size;
+    this.#peakBytes = this.sizeBytes;
+    if (!this.#options.isTemporary) this.#sizeBytes = statSync(this.#path).size;
+    if (checksums) this.#savedBytes = checksums.savedBytes;
     return results.every(Boolean);
   }
 
@@ -276,26 +315,25 @@ export class LmdbFile {
     return last;
   }
 
-  view(onDamage: (error: Error) => void): BackendView {
+  view(): BackendView {
     this.#root.resetReadTxn();
     const transaction = this.#root.useReadTransaction();
     const closing = new AbortController();
-    const damaged = (reason: string): Error => {
-      const error = new BackendDamagedError(this.#path, reason);
-      onDamage(error);
-      return error;
-    };
+    const damaged = this.#damaged;
+    const scanStored: BackendView['scan'] = (bucket, start) =>
+      reportInvalidPages(this.#scanStored(bucket, start, transaction), damaged);
     const view: BackendView = {
-      get: (bucket, key) => this.#bucket(bucket).get(storedKey(key), { transaction }),
-      scan: (bucket, start) =>
-        reportInvalidPages(
-          this.#bucket(bucket).getRange(start ? { start, transaction } : { transaction }),
-          damaged,
-        ),
+      get: (bucket, key) => {
+        const stored = this.#bucket(bucket).get(storedKey(key), { transaction });
+        return stored && this.#decompress(bucket, stored);
+      },
+      scan: (bucket, start) => reportInvalidPages(this.scan(bucket, start, transaction), damaged),
       verify: async () => {
         closing.signal.throwIfAborted();
         const stored = Checksums.decode(this.#root.get(checksumsKey, { transaction }));
-        const mismatch = stored?.findMismatch(await Checksums.compute(view, closing.signal));
+        const mismatch = stored?.findMismatch(
+          await Checksums.compute({ scan: scanStored }, closing.signal),
+        );
         if (mismatch !== undefined) throw damaged(mismatch);
       },
       close: () => {
@@ -315,7 +353,7 @@ export class LmdbFile {
    */
   async copyTo(path: string): Promise<'copied' | 'has-leaked-pages'> {
     // LMDB rounds the copy's transaction ID up to an odd one, which would outdate the checksums.
-    if (readStats(this.#root).lastTxnId % 2 === 0) await this.commit([]);
+    if (readStats(this.#root).lastTxnId % 2 === 0) await this.commit([], currentFormat);
     try {
       await this.#root.backup(path, true);
     } catch (error) {
@@ -327,12 +365,12 @@ export class LmdbFile {
     return 'copied';
   }
 
-  /** Returns the size of the pages that hold data. */
+  /** Returns the part of `sizeBytes` that is not in free pages. */
   bytesInUse(): number {
     const { free, pageSize } = readStats(this.#root);
     let pages = metaPages + countPages(free) + countPages(readStats(this.#root));
     for (const bucket of this.#buckets.values()) pages += countPages(readStats(bucket));
-    return pages * pageSize;
+    return pages * pageSize + this.#savedBytes;
   }
 
   async close(): Promise<void> {
@@ -349,6 +387,21 @@ export class LmdbFile {
     if (!bucket) throw new Error(`no bucket ${name}`);
     return bucket;
   }
+}
+
+async function compressWrites(writes: readonly BackendWrite[]): Promise<readonly BackendWrite[]> {
+  const compressed = [...writes];
+  let bytes = 0;
+  for (const [at, { bucket, key, value }] of writes.entries()) {
+    if (value === undefined) continue;
+    const stored = compressValue(bucket, value);
+    if (stored !== value) compressed[at] = { bucket, key, value: stored };
+    bytes += value.length;
+    if (bytes < sliceBytes) continue;
+    bytes = 0;
+    await new Promise(setImmediate);
+  }
+  return compressed;
 }
 
 /** The result is valid until the next read. */

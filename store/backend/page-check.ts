@@ -14,7 +14,7 @@ import { Buffer } from 'node:buffer';
 import { readSync } from 'node:fs';
 import { BackendDamagedError } from '../recovery-advice.js';
 import { bucketNames } from './backend.js';
-import { Checksums, checksumsKey, entryChecksum } from './checksums.js';
+import { Checksums, checksumsKey } from './checksums.js';
 
 /** MDB_page_header. The offsets of the nodes follow it, and count from its end. */
 const header = { bytes: 24, number: 0, transaction: 8, flags: 18, lower: 20, upper: 22 } as const;
@@ -114,9 +114,11 @@ export class PageCheck {
     this.#checkSortedTree(record, (key, value, isSubtree) => {
       const name = Buffer.from(key).toString('latin1');
       const bucket = bucketNames.find((known) => name === `${known}\0`);
-      if (bucket !== undefined && isSubtree)
-        checksums.add(bucket, this.#checkBucket(Buffer.from(value)));
-      else if (checksumsKey.equals(key)) checksumsRecord = Buffer.from(value);
+      if (bucket !== undefined && isSubtree) {
+        this.#checkBucket(Buffer.from(value), (entryKey, stored) => {
+          checksums.add(bucket, entryKey, stored);
+        });
+      } else if (checksumsKey.equals(key)) checksumsRecord = Buffer.from(value);
       else if (bucket !== undefined) throw this.#file.damaged(`bucket "${bucket}" is not a tree`);
       else if (isSubtree) this.#checkBucket(Buffer.from(value));
     });
@@ -161,14 +163,11 @@ export class PageCheck {
     return count;
   }
 
-  /** Returns the bucket's checksum. */
-  #checkBucket(record: Buffer): number {
-    let sum = 0;
+  #checkBucket(record: Buffer, onEntry?: (key: Uint8Array, value: Uint8Array) => void): void {
     this.#checkSortedTree(record, (key, value, isSubtree) => {
       if (isSubtree) throw this.#file.damaged('an entry is marked as a tree');
-      sum = (sum + entryChecksum(key, value)) | 0;
+      onEntry?.(key, value);
     });
-    return sum;
   }
 
   /** Checks a tree whose keys are sorted by their bytes. */

@@ -14,7 +14,7 @@ import { bootstrapPosition } from '../consensus/open-replica.js';
 import type { Backend } from '../backend/backend.js';
 import { openLmdbBackend } from '../backend/lmdb-backend.js';
 import { nodeDisk, type WalDisk } from '../consensus/wal/disk.js';
-import { Wal } from '../consensus/wal/wal.js';
+import { Wal, type WalOptions } from '../consensus/wal/wal.js';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import type { HardState } from '../consensus/raft/message.js';
 import { openBbolt } from './bbolt-reader.js';
@@ -196,15 +196,18 @@ async function populate(
   return imported;
 }
 
+type WalStart = Pick<ImportBucketsOptions, 'index' | 'term' | 'members'> &
+  Pick<WalOptions, 'formatVersion'>;
+
 /** Creates an empty log that starts after the state of a restored database. */
 export async function createWal(
   disk: WalDisk,
   identity: LogIdentity,
   hardState: HardState,
-  { index, term, members }: Pick<ImportBucketsOptions, 'index' | 'term' | 'members'>,
+  { index, term, members, formatVersion }: WalStart,
 ): Promise<void> {
   const start = { index, term, membership: membershipOf(members) };
-  const log = new Wal(disk, { identity, start });
+  const log = new Wal(disk, { identity, start, formatVersion });
   try {
     await log.save({ hardState, entries: [] });
   } finally {

@@ -2,8 +2,11 @@
 // current backend, and at most one sealed backend: a complete, durable snapshot that is named by
 // its log index. The WAL decides which one is used after a crash; see snapshot/receiver.ts.
 import { memoryBackend, type Backend } from '../backend/backend.js';
+import type { StorageFormat } from '../backend/storage-format.js';
 
 export interface BackendStorage {
+  /** Sets the format of every backend that is opened, staged or adopted from now on. */
+  setFormat?(format: StorageFormat): void;
   /** Opens the current backend, which is initially empty. */
   open(): Promise<Backend>;
   /** @throws BackendMissingError if `open` would create the current backend. */

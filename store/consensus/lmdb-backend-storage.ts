@@ -13,7 +13,8 @@ const fileName = 'db';
 const stagingName = 'incoming';
 const sealedPattern = /^db\.snapshot-([0-9a-f]{16})$/;
 
-export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): BackendStorage {
+export function lmdbBackendStorage(dir: string, initial: LmdbOptions = {}): BackendStorage {
+  let options = initial;
   let current: LmdbBackend | undefined;
   let staged: LmdbBackend | undefined;
   let hasSealed = false;
@@ -28,6 +29,9 @@ export function lmdbBackendStorage(dir: string, options: LmdbOptions = {}): Back
       if (sealedPattern.test(name)) fs.rmSync(join(dir, name), { force: true });
   };
   return {
+    setFormat(format) {
+      options = { ...initial, format };
+    },
     async open() {
       current = await openLmdbBackend(dir, options);
       return current;

@@ -84,6 +84,7 @@ export async function openReplica(
 }
 
 export async function openOwnBackend(storage: BackendStorage, log: Wal): Promise<Backend> {
+  storage.setFormat?.(log);
   const hasSealedBackend = storage.sealedIndex() === log.snapshot().index;
   if (!hasSealedBackend && !canStartWithoutBackend(log)) storage.requireCurrent?.();
   return openBackend(storage, log.snapshot());

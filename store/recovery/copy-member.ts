@@ -10,6 +10,7 @@ import { formatBytes } from '../../runtime/text/format-bytes.js';
 import type { Backend } from '../backend/backend.js';
 import { dropUncommittedEntries } from '../backend/chunked-commit.js';
 import { openLmdbBackend, type LmdbOptions } from '../backend/lmdb-backend.js';
+import type { FormatVersion } from '../backend/storage-format.js';
 import { BackupRejectedError } from '../backup/errors.js';
 import type { SealedKeys } from '../backup/sealed-keys.js';
 import { decodeCommands } from '../consensus/command.js';
@@ -45,6 +46,8 @@ export interface StoreSummary {
   readonly sealedKeys?: SealedKeys | undefined;
   /** The member to which the data belongs, which only a WAL records. */
   readonly ownId?: bigint | undefined;
+  /** Only a WAL records this too. */
+  readonly formatVersion?: FormatVersion;
 }
 
 /** The database, and a received snapshot that is about to replace it. */
@@ -83,7 +86,8 @@ export async function copyMember(member: string, context: CopyContext): Promise<
     log = openExistingWal(nodeDisk(join(staging, 'wal')), onTornFrame);
     const options = warnOfRepair(join(member, 'snap', 'db'), context);
     const backend = await openOwnBackend(lmdbBackendStorage(join(staging, 'snap'), options), log);
-    return { ...(await summarize(member, backend, context, log)), ownId: log.identity.memberId };
+    const summary = await summarize(member, backend, context, log);
+    return { ...summary, ownId: log.identity.memberId, formatVersion: log.formatVersion };
   } catch (error) {
     throw nameOriginal(error, staging, member);
   } finally {
@@ -140,8 +144,7 @@ async function summarize(
     await machine.flush();
     const members = machine.members.list();
     const memberIds = [...members.map(({ id }) => id), ...machine.members.removed];
-    const entries = backend.scanWithoutCopies?.('key') ?? backend.scan('key');
-    const values = summarizeValues(entries, describeValue);
+    const values = summarizeValues(backend.scan('key'), describeValue);
     const { revision } = machine;
     return { revision, keyCount: machine.status().keys, members, memberIds, values };
   } finally {

@@ -223,6 +223,7 @@ async function startNewCluster(
     await backend.close();
   }
 
-  const position = { ...bootstrapPosition, members };
+  // A member's own data keeps its format, so that a rollback remains possible.
+  const position = { ...bootstrapPosition, members, formatVersion: old.source.formatVersion };
   await createWal(nodeDisk(join(staging, 'wal')), identity, bootstrapHardState, position);
 }

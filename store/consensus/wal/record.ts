@@ -15,9 +15,18 @@ export type WalRecord =
   | { readonly type: 'snapshot'; readonly metadata: SnapshotMetadata }
   | { readonly type: 'entry'; readonly entry: Entry }
   /** The seed of the segment's header checksums. See frame.ts. */
-  | { readonly type: 'seed'; readonly seed: number };
+  | { readonly type: 'seed'; readonly seed: number }
+  /** Its presence says that the directory has format 3. See backend/storage-format.ts. */
+  | { readonly type: 'format-3' };
 
-const code = { identity: 1, 'hard-state': 2, snapshot: 3, entry: 4, seed: 5 } as const;
+const code = {
+  identity: 1,
+  'hard-state': 2,
+  snapshot: 3,
+  entry: 4,
+  seed: 5,
+  'format-3': 6,
+} as const;
 const entryHeaderBytes = 1 + 4 + 8 + 8 + 1;
 
 export function encodeRecord(record: WalRecord): Uint8Array[] {
@@ -47,6 +56,8 @@ export function encodeRecord(record: WalRecord): Uint8Array[] {
       bytes.writeUInt32LE(record.seed, 1);
       return [bytes];
     }
+    case 'format-3':
+      return [Uint8Array.of(code['format-3'])];
   }
 }
 
@@ -115,6 +126,9 @@ export function decodeRecords(payload: Uint8Array): WalRecord[] {
     } else if (type === code.seed) {
       records.push({ type: 'seed', seed: bytes.readUInt32LE(offset + 1) });
       offset += 5;
+    } else if (type === code['format-3']) {
+      records.push({ type: 'format-3' });
+      offset += 1;
     } else {
       throw new Error(
         `unknown write-ahead log record type ${String(type)}: a newer version has written to this data directory`,

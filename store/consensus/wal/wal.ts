@@ -2,6 +2,11 @@
 // Raft core can read them synchronously. The segment files are read only at startup. Without a
 // disk, only the in-memory log is kept.
 import assert from 'node:assert/strict';
+import {
+  currentFormat,
+  type FormatVersion,
+  type StorageFormat,
+} from '../../backend/storage-format.js';
 import type { Entry, HardState, SnapshotMetadata, StableLog } from '../raft/message.js';
 import type { WalDisk } from './disk.js';
 import { WalCorruptionError } from './frame.js';
@@ -16,6 +21,8 @@ export interface WalOptions {
    * index 0 and term 0 with no members when joining.
    */
   readonly start: SnapshotMetadata;
+  /** The format for a new WAL. Defaults to the current one. */
+  readonly formatVersion?: FormatVersion | undefined;
   readonly segmentBytes?: number;
   /** Called before an incomplete last frame is discarded. Damage can look like a torn write. */
   readonly onTornFrame?: ((path: string, offset: number) => void) | undefined;
@@ -53,7 +60,7 @@ export function openExistingWal(
   return log;
 }
 
-export class Wal implements StableLog {
+export class Wal implements StableLog, StorageFormat {
   readonly #segments: Segments | undefined;
   #identity: LogIdentity;
   #snapshot: SnapshotMetadata;
@@ -64,6 +71,11 @@ export class Wal implements StableLog {
   #entriesBytes = 0;
   #isNew = true;
   #startsEmpty = false;
+  #formatVersion: FormatVersion = 2;
+  /** The latest write of a frame. */
+  #lastAppend: Promise<unknown> | undefined;
+  /** Set while `upgradeFormat` writes its frame, and for good if that fails. */
+  #upgrade: Promise<void> | undefined;
 
   /**
    * Replays the existing WAL and truncates a torn tail.
@@ -80,6 +92,7 @@ export class Wal implements StableLog {
     );
     for (const name of disk.list().filter((file) => file.endsWith('.wal.tmp'))) disk.remove(name);
     this.#replay(this.#segments);
+    if (this.#isNew) this.#formatVersion = options.formatVersion ?? currentFormat;
   }
 
   /** True if no WAL was found, so this is the member's first start. */
@@ -90,6 +103,10 @@ export class Wal implements StableLog {
   /** True if the replayed log is known to hold every write since the store was empty. */
   get hasEveryWrite(): boolean {
     return this.#startsEmpty && this.#snapshot.index === 1;
+  }
+
+  get formatVersion(): FormatVersion {
+    return this.#formatVersion;
   }
 
   get identity(): LogIdentity {
@@ -142,17 +159,44 @@ export class Wal implements StableLog {
     // A new segment's header must hold the state from before this save, because it can survive a
     // crash that the save does not. A new commit index would point past the end of the log, and a
     // new snapshot record would retain entries that the snapshot replaces.
-    const header: readonly WalRecord[] = [
-      { type: 'identity', identity: this.#identity },
-      { type: 'snapshot', metadata: this.#snapshot },
-      { type: 'hard-state', hardState: this.#hardState },
-    ];
+    const header = this.#buildHeader();
     // A replay starts from the header's snapshot, so it needs every segment with later entries.
     const coveredIndex = this.#snapshot.index;
     this.#updateMemory(batch);
     if (!this.#segments) return;
-    const isRolled = await this.#segments.append(toRecords(batch), this.lastIndex, header);
-    if (isRolled) this.#segments.dropCovered(coveredIndex);
+    if (this.#upgrade) await this.#upgrade;
+    const appended = this.#segments.append(toRecords(batch), this.lastIndex, header);
+    this.#lastAppend = appended;
+    if (await appended) this.#segments.dropCovered(coveredIndex);
+  }
+
+  /** May be called during a save. If its write fails, every later save fails too. */
+  async upgradeFormat(): Promise<void> {
+    let awaited: Promise<unknown> | undefined;
+    while (awaited !== this.#lastAppend) {
+      awaited = this.#lastAppend;
+      await awaited;
+    }
+    if (this.#formatVersion === currentFormat) return;
+    this.#upgrade ??= this.#writeFormat();
+    await this.#upgrade;
+  }
+
+  async #writeFormat(): Promise<void> {
+    await this.#segments?.append([{ type: 'format-3' }], this.lastIndex, this.#buildHeader());
+    this.#formatVersion = currentFormat;
+    this.#upgrade = undefined;
+  }
+
+  #buildHeader(): readonly WalRecord[] {
+    const header: WalRecord[] = [
+      { type: 'identity', identity: this.#identity },
+      { type: 'snapshot', metadata: this.#snapshot },
+      { type: 'hard-state', hardState: this.#hardState },
+    ];
+    // A save that waits for the upgrade may start a segment, and delete the one with its frame.
+    if (this.#formatVersion === currentFormat || this.#upgrade) header.push({ type: 'format-3' });
+    return header;
   }
 
   /**
@@ -249,6 +293,9 @@ export class Wal implements StableLog {
       }
       case 'hard-state':
         this.#hardState = record.hardState;
+        return;
+      case 'format-3':
+        this.#formatVersion = 3;
         return;
       case 'snapshot':
       case 'seed':

@@ -4,7 +4,7 @@ import { KeyIndex } from './key-index.js';
 import { parseRevisionKey } from './revision.js';
 import { decodeKeyValue, decodeLease, tombstoneKeyValue, type LeaseRecord } from '../codec.js';
 import { keyToString } from '../../backend/sorted-map.js';
-import type { BucketName, BucketEntry, Backend } from '../../backend/backend.js';
+import type { BucketEntry, Backend, Outline } from '../../backend/backend.js';
 import type { Incremental } from '../../../runtime/scheduler/incremental.js';
 import { entryWork } from '../work-meter.js';
 
@@ -29,7 +29,9 @@ export function* restoreIndex(
   const index = new KeyIndex();
   let revision = 1;
   let sizeBytes = 0;
-  yield* forEachEntry(backend, 'key', sliceBudget, ({ key, value }) => {
+  const scan = (start: Uint8Array): Iterable<BucketEntry & Partial<Outline>> =>
+    backend.scanOutlines?.(start) ?? backend.scan('key', start);
+  yield* forEachEntry(scan, sliceBudget, ({ key, value, recordBytes = value.length }) => {
     const { main, sub, tombstone } = parseRevisionKey(key);
     const kv = decodeKeyValue(value);
     const {
@@ -37,7 +39,7 @@ export function* restoreIndex(
       version,
       lease,
     } = tombstone ? tombstoneKeyValue(kv.key, main) : kv;
-    const bytes = estimateStoredBytes(key.length, value.length);
+    const bytes = estimateStoredBytes(key.length, recordBytes);
     const name = keyToString(kv.key);
     index.add(name, { main, sub, create, version, lease, bytes }, index.getUncached(name));
     sizeBytes += bytes;
@@ -54,7 +56,8 @@ function* readLeases(
   sliceBudget: number,
 ): Incremental<readonly StoredLease[]> {
   const leases = new Map<bigint, StoredLease>();
-  yield* forEachEntry(backend, 'lease', sliceBudget, ({ value }) => {
+  const scan = (start: Uint8Array): Iterable<BucketEntry> => backend.scan('lease', start);
+  yield* forEachEntry(scan, sliceBudget, ({ value }) => {
     const lease = decodeLease(value);
     leases.set(lease.id, { ...lease, keys: new Set() });
   });
@@ -78,21 +81,20 @@ function* readLeases(
   return [...leases.values()];
 }
 
-type ScannedBackend = Pick<Backend, 'scan' | 'scanWithoutCopies'>;
+type ScannedBackend = Pick<Backend, 'scan' | 'scanOutlines'>;
 
 /** `visit` must not keep the value of an entry. */
-function* forEachEntry(
-  backend: ScannedBackend,
-  bucket: BucketName,
+function* forEachEntry<Entry extends BucketEntry>(
+  scan: (start: Uint8Array) => Iterable<Entry>,
   sliceBudget: number,
-  visit: (entry: BucketEntry) => void,
+  visit: (entry: Entry) => void,
 ): Incremental<void> {
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
     const start: Uint8Array = next;
     next = undefined;
     let work = 0;
-    for (const entry of backend.scanWithoutCopies?.(bucket, start) ?? backend.scan(bucket, start)) {
+    for (const entry of scan(start)) {
       if (work >= sliceBudget) {
         next = Uint8Array.from(entry.key);
         break;
@@ -110,7 +112,7 @@ const maxInlineBytes = 2038;
 
 /**
  * Estimates an entry's size in LMDB, which stores values above half a page in overflow pages. The
- * estimate is the same on every machine.
+ * estimate ignores compression, and is the same on every machine.
  */
 export function estimateStoredBytes(keyLength: number, valueLength: number): number {
   const bytes = keyLength + valueLength + nodeOverheadBytes;

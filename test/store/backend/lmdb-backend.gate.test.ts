@@ -200,7 +200,7 @@ describe('appends', () => {
   });
 });
 
-it('a scan without copies has the entries of a scan, whatever their sizes', async () => {
+it('a scan of outlines has the entries of a scan, whatever their sizes', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-scan-'));
   const backend = await openLmdbBackend(dir);
   try {
@@ -210,9 +210,7 @@ it('a scan without copies has the entries of a scan, whatever their sizes', asyn
     }));
     await backend.commit(entries.map((entry) => ({ bucket: 'key', ...entry })));
     const toText = (entry) => Buffer.concat([entry.key, entry.value]).toString();
-    expect(Array.from(backend.scanWithoutCopies('key', key(1)), toText)).toEqual(
-      entries.slice(1).map(toText),
-    );
+    expect(Array.from(backend.scanOutlines(key(1)), toText)).toEqual(entries.slice(1).map(toText));
   } finally {
     await backend.close();
     await rm(dir, { recursive: true });

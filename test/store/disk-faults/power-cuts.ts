@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { hasCompressedValues, readFormat, rewriteAsFormat2 } from '../upgrade/format-2.js';
 import { FileTrace } from './file-trace.js';
 import { frontdesk, run, StoreProcess, Workload } from './store-process.js';
 
@@ -62,6 +63,25 @@ export const scenarios = {
       await store.restore(await trial.createBackup(), dataDir);
       await trial.startTraced();
       await store.call('kv/compaction', { revision: workload.revision, physical: true });
+      await Promise.all([store.call('maintenance/defragment'), trial.write(3)]);
+      await trial.write(2);
+    },
+  },
+  'a conversion to format 3': {
+    creates: /db\.defrag$/,
+    async record(trial) {
+      const { store, workload, dataDir } = trial;
+      await store.start(dataDir);
+      await store.stop();
+      await rewriteAsFormat2(dataDir);
+      await store.start(dataDir);
+      for (let i = 0; i < 10; i++) await workload.step(store, 3_000);
+      await store.stop();
+      trial.prepare = (cutDir) => {
+        // The last release would take such a database for a damaged one.
+        assert(readFormat(cutDir) === 3 || !hasCompressedValues(cutDir), 'compressed in format 2');
+      };
+      await trial.startTraced();
       await Promise.all([store.call('maintenance/defragment'), trial.write(3)]);
       await trial.write(2);
     },

@@ -159,7 +159,10 @@ export class Workload {
   async step(store, valueBytes = 100, logBytes = 0) {
     const key = base64(`w/${this.steps % keyCount}`);
     const hash = createHash('shake128', { outputLength: valueBytes });
-    const value = hash.update(String(this.steps)).digest('base64');
+    const noise = hash.update(String(this.steps)).digest();
+    // Every third large value is repeated, and is compressed to about `valueBytes` again.
+    const isCompressible = valueBytes > 1024 && this.steps % 3 === 0;
+    const value = base64(Buffer.alloc(valueBytes * (isCompressible ? 4 : 1), noise));
     const before = this.#states.at(-1);
     const version = Number(before[key]?.version ?? 0);
     const padding = { key: base64('padding'), value: base64('x'.repeat(logBytes)) };

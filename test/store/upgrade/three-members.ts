@@ -84,21 +84,25 @@ export class ThreeMembers {
   }
 
   /** The outcome of a write is unknown if its leader stopped, so clients retry that one error. */
-  async put(name, key) {
-    const body = { key: base64(key), value: base64(key) };
-    await this.#callKv(name, 'put', body).catch((error) => {
+  async put(name, key, value = key) {
+    const body = { key: base64(key), value: base64(value) };
+    await this.#call(name, 'kv/put', body).catch((error) => {
       if (!String(error).includes('possibly due to previous leader failure')) throw error;
-      return this.#callKv(name, 'put', body);
+      return this.#call(name, 'kv/put', body);
     });
   }
 
   /** Returns the stored keys, with their values and revisions, as one member has them. */
   async readAll(name) {
-    return (await this.#callKv(name, 'range', allKeys)).kvs;
+    return (await this.#call(name, 'kv/range', allKeys)).kvs;
   }
 
-  async #callKv(name, method, body) {
-    const response = await fetch(`${this.#running.get(name).url}/v3/kv/${method}`, {
+  async defragment(name) {
+    await this.#call(name, 'maintenance/defragment', {});
+  }
+
+  async #call(name, method, body) {
+    const response = await fetch(`${this.#running.get(name).url}/v3/${method}`, {
       method: 'POST',
       body: JSON.stringify(body),
     });

@@ -38,6 +38,7 @@ const formats: readonly { record: WalRecord; hex: string }[] = [
     hex: '04 00000000 0100000000000000 0300000000010000 01',
   },
   { record: { type: 'seed', seed: 0xff000001 }, hex: '05 010000ff' },
+  { record: { type: 'format-3' }, hex: '06' },
 ];
 
 describe('a WAL record', () => {
@@ -48,6 +49,6 @@ describe('a WAL record', () => {
   });
 
   it('of an unknown type is rejected', () => {
-    expect(() => decodeRecords(Uint8Array.of(6, 0, 0, 0, 0))).toThrow('type 6: a newer version');
+    expect(() => decodeRecords(Uint8Array.of(7, 0, 0, 0, 0))).toThrow('type 7: a newer version');
   });
 });

@@ -46,6 +46,55 @@ describe('Wal', () => {
   const files = (): string[] => fs.readdirSync(dir).sort();
   const lastFile = (): string => join(dir, files().at(-1) ?? '');
 
+  it.each([0, 1, 2, 3, 4, 5, 6, 7])(
+    'keeps an upgrade of its format and every entry, if the upgrade overlaps save %i',
+    async (overlapped) => {
+      const log = new Wal(nodeDisk(dir), { ...options, formatVersion: 2 });
+      let upgraded;
+      for (let at = 0; at < 8; at++) {
+        // Saves with even numbers begin after the upgrade, and the others before it.
+        if (at === overlapped && at % 2 === 0) upgraded = log.upgradeFormat();
+        const saved = log.save({ entries: [entry(at + 1, 1, 'x'.repeat(1300))] });
+        if (at === overlapped && at % 2 === 1) upgraded = log.upgradeFormat();
+        await saved;
+      }
+      await upgraded;
+      const expected = contents(log);
+      log.close();
+      const again = open();
+      expect([again.formatVersion, contents(again)]).toEqual([3, expected]);
+      again.close();
+    },
+  );
+
+  it.each([2, 3])('keeps format %i after its first segments are deleted', async (format) => {
+    const first = new Wal(nodeDisk(dir), { ...options, formatVersion: 2 });
+    await first.save({ entries: [entry(1, 1)] });
+    if (format === 3) await first.upgradeFormat();
+    first.close();
+    const [oldest] = files();
+    const log = open();
+    for (let index = 2; index < 6; index++) {
+      await log.save({ entries: [entry(index, 1, 'x'.repeat(3000))] });
+      log.compactTo({ ...start, index, term: 1 });
+    }
+    log.close();
+    expect(files()).not.toContain(oldest);
+    const again = open();
+    expect(again.formatVersion).toBe(format);
+    again.close();
+  });
+
+  it('saves nothing after an upgrade of its format has failed', async () => {
+    const disk = nodeDisk(dir, () => Promise.reject(new Error('EIO')));
+    const log = new Wal(disk, { ...options, formatVersion: 2 });
+    await expect(log.upgradeFormat()).rejects.toThrow('EIO');
+    const written = fs.readFileSync(lastFile());
+    await expect(log.save({ entries: [entry(1, 1)] })).rejects.toThrow('EIO');
+    expect([log.formatVersion, fs.readFileSync(lastFile())]).toEqual([2, written]);
+    log.close();
+  });
+
   it('recovers saved entries and hard state after a restart', async () => {
     const log = open();
     expect(log.isNew).toBe(true);
