@@ -1,5 +1,5 @@
-// Lets the watchers of one kind share their replays from an external etcd. Each etcd watch
-// transfers every change of the kind, so hundreds of them would starve the watch that feeds the cache.
+// Lets the watchers of one kind share their replays from the store. Each store watch delivers every
+// change of the kind, so hundreds of them would starve the watch that feeds the cache.
 //
 // One read runs at a time. It fetches a page of revisions, which goes to every watcher that is
 // waiting for one of them. The latest pages are kept briefly for watchers that are slower or
@@ -8,26 +8,19 @@ import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../../store/index.js';
 import type { Change } from './cache/event-history.js';
 import { ExpiringMap } from './cache/expiring-map.js';
-import type { Replay } from './store-replay.js';
+import { replayFromStore, type ReplaySource } from './store-replay.js';
 import type { Memory } from '../../runtime/memory/memory.js';
 
-/** In `Change.sizeBytes`, which is twice what etcd sends. */
+/** In `Change.sizeBytes`, which is twice what the store sends. */
 const maxPageBytes = 16 * 2 ** 20;
 const maxRecentPages = 4;
 const recentPageTtlMs = 10_000;
 
-interface ReplayedRevision {
-  readonly changes: readonly Change[];
-  readonly reached: number;
-}
-
-type Page = readonly ReplayedRevision[];
-
-/** A page that has every change after `start`, up to and including `end`. */
-interface RecentPage {
+/** Every change after `start`, up to and including `end`. */
+export interface Page {
   readonly start: number;
   readonly end: number;
-  readonly page: Page;
+  readonly changes: readonly Change[];
 }
 
 interface SharedReplayDeps {
@@ -44,32 +37,31 @@ interface Waiter {
 }
 
 export class SharedReplay {
-  readonly #replayAlone: Replay;
+  readonly #source: ReplaySource;
   readonly #cache: SharedReplayDeps;
-  readonly #recentPages: ExpiringMap<number, RecentPage>;
+  readonly #recentPages: ExpiringMap<number, Page>;
   readonly #waiters = new Set<Waiter>();
   /** It is set while pages are read, and ends a read for which no watcher waits any more. */
   #aborter: AbortController | undefined;
 
-  constructor(replayAlone: Replay, cache: SharedReplayDeps) {
-    this.#replayAlone = replayAlone;
+  constructor(source: ReplaySource, cache: SharedReplayDeps) {
+    this.#source = source;
     this.#cache = cache;
     this.#recentPages = new ExpiringMap(cache.clock, cache.memory, recentPageTtlMs);
   }
 
-  /** Forgets the pages, because etcd may have been restored to another history. */
+  /** Forgets the pages, because the store may have compacted them, or may have another history. */
   clear(): void {
     this.#recentPages.clear();
   }
 
-  /** Replays one page. The watcher calls this again if it needs more. */
-  readonly replay: Replay = async (after, signal, visit) => {
+  /** Returns a page with the next changes. It may start earlier, and is empty if `signal` aborts. */
+  async readAfter(after: number, signal: AbortSignal): Promise<Page> {
     const recent = [...this.#recentPages.values()].find(
       ({ start, end }) => start <= after && after < end,
     );
-    for (const { changes, reached } of recent?.page ?? (await this.#waitForPage(after, signal)))
-      if (reached > after && (await visit(changes, reached)) === 'stop') return;
-  };
+    return recent ?? this.#waitForPage(after, signal);
+  }
 
   async #waitForPage(after: number, signal: AbortSignal): Promise<Page> {
     let leave = (): void => undefined;
@@ -79,7 +71,7 @@ export class SharedReplay {
         leave = () => {
           this.#waiters.delete(waiter);
           if (this.#waiters.size === 0) this.#aborter?.abort();
-          resolve([]);
+          resolve({ start: after, end: after, changes: [] });
         };
         signal.addEventListener('abort', leave);
         this.#waiters.add(waiter);
@@ -105,10 +97,9 @@ export class SharedReplay {
   async #servePage(start: number, signal: AbortSignal): Promise<void> {
     try {
       const page = await this.#readPage(start, signal);
-      const end = page.at(-1)?.reached ?? start;
       if (this.#recentPages.size >= maxRecentPages) this.#recentPages.deleteOldest();
-      if (!signal.aborted) this.#recentPages.set(start, { start, end, page });
-      for (const { resolve } of this.#takeWaiters(start, end)) resolve(page);
+      if (!signal.aborted) this.#recentPages.set(start, page);
+      for (const { resolve } of this.#takeWaiters(start, page.end)) resolve(page);
     } catch (error) {
       const oldestRevision = error instanceof StoreError ? error.compactRevision : undefined;
       for (const { reject } of this.#takeWaiters(start, (oldestRevision ?? 0) - 1)) reject(error);
@@ -117,14 +108,18 @@ export class SharedReplay {
 
   async #readPage(start: number, signal: AbortSignal): Promise<Page> {
     const lastRevision = this.#cache.revision;
-    const page: ReplayedRevision[] = [];
+    const changes: Change[] = [];
+    let end = start;
     let sizeBytes = 0;
-    await this.#replayAlone(start, signal, (changes, reached) => {
-      page.push({ changes, reached });
-      for (const change of changes) sizeBytes += change.sizeBytes;
-      return Promise.resolve(reached < lastRevision && sizeBytes < maxPageBytes ? 'go-on' : 'stop');
-    });
-    return page;
+    for await (const batch of replayFromStore(this.#source, start, signal)) {
+      for (const change of batch.changes) {
+        changes.push(change);
+        sizeBytes += change.sizeBytes;
+      }
+      end = batch.revision;
+      if (end >= lastRevision || sizeBytes >= maxPageBytes) break;
+    }
+    return { start, end, changes };
   }
 
   /** Removes the waiters at `start`, and those between `start` and `end`. */

@@ -9,22 +9,21 @@ export interface ReplaySource {
   readonly store: KeyValueStore;
   readonly prefix: string;
   readonly reader: EntryReader;
-  /** Lets watches that replay the same events share the resulting changes. */
+  /** Lets pages with the same events share the resulting changes, which a slow watcher retains. */
   readonly shared: WeakMap<WatchEvent, Change>;
 }
 
-/** Receives whole revisions. Every change up to `reached` has been delivered. */
-type ReplayVisitor = (changes: readonly Change[], reached: number) => Promise<'go-on' | 'stop'>;
+/** Every change up to `revision` has been delivered with this batch. */
+interface ReplayedBatch {
+  readonly changes: readonly Change[];
+  readonly revision: number;
+}
 
-/** Passes changes after a revision to `visit`. It may end before `visit` has asked it to stop. */
-export type Replay = (after: number, signal: AbortSignal, visit: ReplayVisitor) => Promise<void>;
-
-export async function replayFromStore(
+export async function* replayFromStore(
   source: ReplaySource,
   after: number,
   signal: AbortSignal,
-  visit: ReplayVisitor,
-): Promise<void> {
+): AsyncGenerator<ReplayedBatch> {
   const key = encodeKey(source.prefix);
   // Some versions of etcd drop a delete at the revision of a compaction, without an error
   // (etcd-io/etcd#18089). A watch that starts one revision earlier is told of that compaction.
@@ -36,7 +35,7 @@ export async function replayFromStore(
     for await (const batch of source.store.watch(query, all)) {
       if (batch.revision <= after) continue;
       const changes = batch.events.map((event) => sharedChange(source, event));
-      if ((await visit(changes, batch.revision)) === 'stop') return;
+      yield { changes, revision: batch.revision };
     }
   } finally {
     own.abort();

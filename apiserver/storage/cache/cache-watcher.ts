@@ -30,7 +30,7 @@
 // eviction. `#cursor` is a revision, from which the store can replay. It also has a path, because
 // one transaction can change several objects and the sink can fill up between them.
 import { ApiError, internalError } from '../../apimachinery/api-error.js';
-import type { Replay } from '../store-replay.js';
+import type { SharedReplay } from '../shared-replay.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { Equality } from './attribute.js';
 import type { BookmarkSchedule } from './bookmark-schedule.js';
@@ -76,7 +76,7 @@ export interface CacheWatcherSource {
   readonly isNamespaced: boolean;
   bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent;
   /** Changes after a revision, from the store. */
-  readonly replay: Replay;
+  readonly replay: SharedReplay;
   detach(watcher: CacheWatcher): void;
 }
 
@@ -342,24 +342,18 @@ export class CacheWatcher {
     }
   }
 
-  /** Replays evicted changes from the store until the history covers the rest. */
+  /** Replays one page of evicted changes from the store. */
   async #replay(history: EventHistory): Promise<void> {
     const { revision, path } = this.#cursor;
     const after = path === undefined ? revision : revision - 1;
     if (this.#isStopped) return;
     this.#aborter ??= new AbortController();
     try {
-      await this.#cache.replay(after, this.#aborter.signal, async (changes, reached) => {
-        // The cursor can be in the middle of a revision, whose earlier changes were already sent.
-        const isPartlySent = path !== undefined && reached === revision;
-        const from = isPartlySent ? changes.findIndex((change) => change.path === path) + 1 : 0;
-        await this.#sendChanges(changes.slice(from));
-        if (this.isStopped) return 'stop';
-        this.#cursor = { revision: reached };
-        if (reached < history.startRevision) return 'go-on';
-        this.#position = history.positionAfter(reached);
-        return 'stop';
-      });
+      const { changes, end } = await this.#cache.replay.readAfter(after, this.#aborter.signal);
+      await this.#sendChanges(changesAfter(this.#cursor, changes));
+      if (end <= after) return;
+      this.#cursor = { revision: end };
+      if (end >= history.startRevision) this.#position = history.positionAfter(end);
     } catch (error) {
       if (error instanceof UnreadableValue) throw error;
       // The revision was compacted or the store is unavailable, so the client must relist.
@@ -432,4 +426,14 @@ function isInScope(path: string, { namespace, name }: WatchFilter, isNamespaced:
   if (!isNamespaced) return name === undefined || path === name;
   if (namespace === undefined) return true;
   return name === undefined ? path.startsWith(`${namespace}/`) : path === `${namespace}/${name}`;
+}
+
+/** The cursor can be in the middle of a revision, whose earlier changes were already sent. */
+function changesAfter({ revision, path }: WatchCursor, changes: readonly Change[]): Change[] {
+  const lastSent = changes.findLastIndex(
+    (change) =>
+      change.revision < revision ||
+      (change.revision === revision && (path === undefined || change.path === path)),
+  );
+  return changes.slice(lastSent + 1);
 }

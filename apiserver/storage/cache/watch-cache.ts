@@ -320,6 +320,7 @@ export class WatchCache {
 
   dropHistory(revision: number): void {
     this.#watchers.history.dropThrough(revision);
+    this.#watchers.replay.clear();
   }
 
   /** Ends the clients' watches. The history stays, so that they can resume. */

@@ -1,7 +1,6 @@
 // The open watches of one kind, and the event history from which they start or catch up.
 import { SharedReplay } from '../shared-replay.js';
 import type { Codec } from '../codec.js';
-import { replayFromStore, type Replay } from '../store-replay.js';
 import { BookmarkSchedule } from './bookmark-schedule.js';
 import type { CachedKind, CacheLimits } from './cache-source.js';
 import type { EntryReader, StoredEntry } from './entry.js';
@@ -41,8 +40,7 @@ export class WatcherSet implements CacheWatcherSource {
   readonly #cache: WatchedCache;
   readonly #limits: CacheLimits;
   readonly #watchers: WatcherIndex;
-  readonly #sharedReplay: SharedReplay | undefined;
-  readonly replay: Replay;
+  readonly replay: SharedReplay;
   readonly fanOut = new FanOut();
   readonly bookmarkSchedule: BookmarkSchedule;
   history: EventHistory;
@@ -66,10 +64,7 @@ export class WatcherSet implements CacheWatcherSource {
       reader,
       shared: new WeakMap<WatchEvent, Change>(),
     };
-    const replayAlone: Replay = (after, signal, visit) =>
-      replayFromStore(source, after, signal, visit);
-    this.#sharedReplay = store.isRemote && new SharedReplay(replayAlone, cache);
-    this.replay = this.#sharedReplay?.replay ?? replayAlone;
+    this.replay = new SharedReplay(source, cache);
   }
 
   get trace(): Tracer {
@@ -147,7 +142,7 @@ export class WatcherSet implements CacheWatcherSource {
 
   endAll(): void {
     for (const watcher of this.#watchers.allWatchers()) watcher.end();
-    this.#sharedReplay?.clear();
+    this.replay.clear();
   }
 
   /** Detaches all watchers. Each ends once it has sent the changes up to now. */

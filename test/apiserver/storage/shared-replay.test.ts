@@ -1,10 +1,10 @@
-import { expect, it, jest } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { until } from '../../support/until.js';
 import { list, openCachedPods, putPod, RemoteClient, watch } from './cache/cached-pods.js';
 
 /** Writes two pages of changes, of which the history keeps two changes. */
-async function openWithEvictedChanges() {
-  const pods = await openCachedPods(2, { isRemote: true });
+async function openWithEvictedChanges(options) {
+  const pods = await openCachedPods(2, options);
   await list(pods.cache, {});
   const revisions = [];
   for (let index = 0; index < 30; index++)
@@ -19,30 +19,50 @@ async function openWithEvictedChanges() {
 
 const small = { namespace: 'a', name: 'small' };
 
-it('serves watches from many revisions with few reads, while one watch is stalled', async () => {
-  const { cache, store, after, linesAfter } = await openWithEvictedChanges();
-  const reads = jest.spyOn(store, 'watch');
-  const stalled = new RemoteClient();
-  let unblock;
-  stalled.blocked = new Promise((resolve) => (unblock = resolve));
-  (await cache.prepareWatch(after(0), { ...small, bookmarks: false })).start(stalled);
+describe.each([
+  ['an external etcd', { isRemote: true }],
+  ['the embedded store', {}],
+])('on %s', (_, options) => {
+  it('serves watches from many revisions with few reads, while one watch is stalled', async () => {
+    const { cache, store, after, linesAfter } = await openWithEvictedChanges(options);
+    const reads = jest.spyOn(store, 'watch');
+    const stalled = new RemoteClient();
+    let unblock;
+    stalled.blocked = new Promise((resolve) => (unblock = resolve));
+    (await cache.prepareWatch(after(0), { ...small, bookmarks: false })).start(stalled);
 
-  const starts = Array.from({ length: 100 }, (_, index) => 24 - (index % 25));
-  const clients = await Promise.all(starts.map((start) => watch(cache, small, after(start))));
-  await until(() => clients.every(({ lines }) => lines.at(-1) === linesAfter(0).at(-1)));
-  expect(clients.map(({ lines }) => lines)).toEqual(starts.map(linesAfter));
-  expect(reads.mock.calls.length).toBeLessThanOrEqual(4);
+    const starts = Array.from({ length: 100 }, (_, index) => 24 - (index % 25));
+    const clients = await Promise.all(starts.map((start) => watch(cache, small, after(start))));
+    await until(() => clients.every(({ lines }) => lines.at(-1) === linesAfter(0).at(-1)));
+    expect(clients.map(({ lines }) => lines)).toEqual(starts.map(linesAfter));
+    expect(reads.mock.calls.length).toBeLessThanOrEqual(4);
 
-  unblock();
-  await until(() => stalled.lines.length >= linesAfter(0).length);
-  expect(stalled.lines).toEqual(linesAfter(0));
-});
+    unblock();
+    await until(() => stalled.lines.length >= linesAfter(0).length);
+    expect(stalled.lines).toEqual(linesAfter(0));
+  });
 
-it('ends only the watches whose revision is compacted, and forgets one that has stopped', async () => {
-  const { cache, store, revisions, after, linesAfter } = await openWithEvictedChanges();
-  await store.compact(revisions[10]);
-  (await watch(cache, small, after(10))).stop();
-  const clients = await Promise.all([0, 5, 10].map((start) => watch(cache, small, after(start))));
-  await until(() => clients.every(({ lines, isEnded }) => isEnded || lines.length >= 19));
-  expect(clients.map(({ lines }) => lines)).toEqual([['ERROR 410'], ['ERROR 410'], linesAfter(10)]);
+  it('ends only the watches whose revision is compacted, and forgets one that has stopped', async () => {
+    const { cache, store, revisions, after, linesAfter } = await openWithEvictedChanges(options);
+    await store.compact(revisions[10]);
+    (await watch(cache, small, after(10))).stop();
+    const clients = await Promise.all([0, 5, 10].map((start) => watch(cache, small, after(start))));
+    await until(() => clients.every(({ lines, isEnded }) => isEnded || lines.length >= 19));
+    expect(clients.map(({ lines }) => lines)).toEqual([
+      ['ERROR 410'],
+      ['ERROR 410'],
+      linesAfter(10),
+    ]);
+  });
+
+  it('forgets the pages that it has read when the history is dropped', async () => {
+    const { cache, store, revisions, after, linesAfter } = await openWithEvictedChanges(options);
+    const first = await watch(cache, small, after(0));
+    await until(() => first.lines.length === linesAfter(0).length);
+    await store.compact(revisions[10]);
+    cache.dropHistory(revisions[10]);
+    const second = await watch(cache, small, after(0));
+    await until(() => second.lines.length > 0);
+    expect(second.lines).toEqual(['ERROR 410']);
+  });
 });
