@@ -1,5 +1,5 @@
 // Compares the commands for scripts and for learning with the real kubectl. The differences that
-// these tests leave out are listed in docs/guides/apply-manifests.md.
+// these tests leave out are listed in docs/guides/apply-manifests.md and cli/README.md.
 import { expect, it } from '@jest/globals';
 import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
 import { systemClock } from '../../../runtime/time/clock.js';
