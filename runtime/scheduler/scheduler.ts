@@ -13,10 +13,14 @@ export type Defer = (task: () => void) => void;
 /** Charges below this total carry over, so that a few small requests schedule nothing. */
 const minCostToReset = 0.25;
 
+/** While urgent work is queued, large reads get one in this many of the large steps. */
+const largeStepsPerRead = 4;
+
 export class Scheduler {
   readonly defer: Defer;
   #used = 0;
   #isScheduled = false;
+  #urgentCount = 0;
   readonly #large: (() => void)[] = [];
   /** True if the first large step was queued in an earlier iteration. */
   #isLargeDue = false;
@@ -50,6 +54,23 @@ export class Scheduler {
   yield(): Promise<void> {
     this.#schedule();
     return new Promise((resume) => this.#large.push(resume));
+  }
+
+  /** Like `yield`, for a step of a large read, which gives way to urgent work but is not starved. */
+  async yieldBeforeRead(): Promise<void> {
+    await this.yield();
+    for (let step = 1; step < largeStepsPerRead && this.#urgentCount > 0; step++)
+      await this.yield();
+  }
+
+  /** Slows large reads while `work` runs. It is for work of many iterations that clients wait for. */
+  async runUrgently(work: () => Promise<void>): Promise<void> {
+    this.#urgentCount++;
+    try {
+      await work();
+    } finally {
+      this.#urgentCount--;
+    }
   }
 
   /**

@@ -8,6 +8,9 @@ export const largeObjectBytes = 64 * 1024;
 /** Call before a large step. Resolves in a later event-loop iteration. */
 export const yieldToEventLoop = (): Promise<void> => scheduler.yield();
 
+/** Call between the slices of a large response. Queued watch events are sent first. */
+export const yieldBeforeRead = (): Promise<void> => scheduler.yieldBeforeRead();
+
 /**
  * Call before parsing and processing `bytes`. Returns undefined to proceed now, or else a promise
  * to await. Large objects are exempt, because they yield before each pass.

@@ -1,7 +1,7 @@
 // Builds a list response by concatenating the serialized entries into socket-sized chunks. Joining
 // 5,000 objects of 2 KB takes 6.5 ms, while serializing them again takes 84 ms.
 import assert from 'node:assert/strict';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { yieldBeforeRead } from '../../../runtime/scheduler/yield.js';
 import { decodeUtf8, encodeUtf8 } from '../../../runtime/text/utf8.js';
 import type { Clock } from '../../../runtime/time/clock.js';
 import {
@@ -182,7 +182,7 @@ export function serializeEntries({ entries }: ListPage, clock: Clock): Promise<v
 }
 
 async function continueSerializing(steps: Incremental<void>): Promise<void> {
-  do await nextTurn();
+  do await yieldBeforeRead();
   while (steps.next().done !== true);
 }
 

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import type { Clock } from '../../../runtime/time/clock.js';
 import { sparseBytesOf, type ListPage } from '../../storage/cache/watch-cache-types.js';
-import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { largeObjectBytes, yieldBeforeRead } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 import type { Reply } from '../request-context.js';
@@ -75,7 +75,7 @@ async function measureItems({ page, entries }: ProtobufList, clock: Clock): Prom
       throwReadError(entry, error);
     }
     if (clock.monotonic() - sinceMs < maxSliceMs) continue;
-    await yieldToEventLoop();
+    await yieldBeforeRead();
     sinceMs = clock.monotonic();
   }
   return { items, sizeBytes };

@@ -1,7 +1,7 @@
 // Writes a Reply to the response. Small bodies are sent in one write with the headers, and large
 // ones in chunks with backpressure. Bodies over 128 KiB are gzipped if the client accepts it.
 import { Readable } from 'node:stream';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { yieldBeforeRead } from '../../../runtime/scheduler/yield.js';
 import type { RequestContext, Headers, Reply } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
 import { StreamOutput, type OutputLimits } from './stream-output.js';
@@ -155,7 +155,7 @@ async function writeChunks(
     if (response.destroyed) return;
     context.responseBytes += chunk.length;
     // Yield even without backpressure, because a short chunk may have been slow to generate.
-    if (chunk.length === 0 || response.write(chunk)) await yieldToEventLoop();
+    if (chunk.length === 0 || response.write(chunk)) await yieldBeforeRead();
     else await waitForClient(context, waitForDrain(response));
   }
   endResponse(context);
@@ -183,7 +183,7 @@ async function writeReusedChunks(
     context.responseBytes += chunk.length;
     if (chunk.length > 0) await waitForClient(context, writeAndFlush(response, chunk));
     // Yield, so that hundreds of lists do not all build and encrypt a chunk in one iteration.
-    await yieldToEventLoop();
+    await yieldBeforeRead();
   }
   endResponse(context);
 }
@@ -217,7 +217,7 @@ async function* yieldBetween(
 ): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
     if (chunk.length > 0) yield chunk;
-    await yieldToEventLoop();
+    await yieldBeforeRead();
   }
 }
 

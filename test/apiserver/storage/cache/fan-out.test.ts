@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, jest } from '@jest/globals';
 import { FanOut } from '../../../../apiserver/storage/cache/fan-out.js';
 import type { CacheEntry } from '../../../../apiserver/storage/cache/watch-cache-types.js';
+import { yieldBeforeRead } from '../../../../runtime/scheduler/yield.js';
 import { until } from '../../../support/until.js';
 import { filterOf, list, openCachedPods, putPod, watch } from './cached-pods.js';
 
@@ -56,6 +57,15 @@ describe('FanOut', () => {
       expect(countServed(2) - before).toBeLessThanOrEqual(48);
     }
     expect(new Set(clients.map(({ sendCount }) => sendCount))).toEqual(new Set([1]));
+  });
+
+  it('serves several groups of watchers between two slices of a large read', async () => {
+    const { write, countServed } = await openWatched(200);
+    await write([putPod('a/p')]);
+    await yieldBeforeRead();
+    const before = countServed();
+    await yieldBeforeRead();
+    expect(countServed() - before).toBe(4 * 12);
   });
 
   it("serves only the writer's connection before the response to an occasional write", async () => {
