@@ -136,7 +136,7 @@ if (options.help) {
 }
 const binDirectory = options['bin-dir'] ?? process.env['BENCH_BIN_DIR'];
 if (binDirectory) process.env['PATH'] = resolve(binDirectory) + delimiter + process.env['PATH'];
-// With this variable, each start of Node.js 20 loads all CA certificates, which takes about 120 ms.
+// With this variable, each start of Node.js would load more CA certificates.
 delete process.env['NODE_EXTRA_CA_CERTS'];
 // Exiting runs the handler that stops the servers.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));

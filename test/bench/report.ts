@@ -17,6 +17,11 @@ const formatNumber = (value: number): string =>
 export const formatValue = ({ value, unit }: Omit<Measurement, 'label'>): string =>
   `${formatNumber(value)}${unit === '%' ? '' : ' '}${unit}`;
 
+const formatRange = (values: readonly number[]): string =>
+  values.length < 2
+    ? ''
+    : ` [${formatNumber(Math.min(...values))} to ${formatNumber(Math.max(...values))}]`;
+
 export function formatTable(rows: readonly (readonly string[])[]): string {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   const [header, ...body] = rows.map((row) => row.map((cell, i) => cell.padEnd(widths[i]!)));
@@ -51,7 +56,7 @@ export class Report {
       `- Servers: ${this.#targets.map(({ version }) => version).join('; ')}.`,
       `- Machine: ${availableParallelism()} cores of ${cpus()[0]?.model}, ${memory}, ${type()}, Node.js ${process.versions.node}.`,
       `- The CPU time of a request is the mean of the rounds, and other values are medians. The scale is ${scale}.`,
-      `- Lower is better. Ratios are relative to the column ${names[0]}.`,
+      `- Lower is better. Brackets have the range of the rounds. Ratios are relative to the column ${names[0]}.`,
       '',
       formatTable([['Measurement', ...names], ...rows]),
     ].join('\n');
@@ -59,13 +64,14 @@ export class Report {
 
   #formatCells({ unit, isAmortized, samples }: Row): string[] {
     const average = isAmortized ? mean : median;
-    const averages = this.#targets.map((target) => average(samples.get(target) ?? []));
+    const columns = this.#targets.map((target) => samples.get(target) ?? []);
+    const averages = columns.map(average);
     return averages.map((value, column) => {
       if (Number.isNaN(value)) return '';
       const ratio = value / averages[0]!;
       const hasRatio = column > 0 && unit !== '%' && Number.isFinite(ratio);
       const suffix = hasRatio ? ` (${ratio.toFixed(ratio < 2 ? 2 : 1)}x)` : '';
-      return formatValue({ value, unit }) + suffix;
+      return formatValue({ value, unit }) + formatRange(columns[column]!) + suffix;
     });
   }
 }

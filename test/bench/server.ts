@@ -44,18 +44,32 @@ process.once('exit', () => {
   for (const server of running) server.stop();
 });
 
-export function readCpuMs({ pid }: ChildProcess): number {
+interface CpuAccount {
+  /** The last time that was read for each thread, including those that have exited. */
+  readonly msByThread: Map<string, number>;
+  /** The time that threads used between their last reading and their exit. */
+  unseenMs: number;
+}
+
+const cpuAccounts = new WeakMap<ChildProcess, CpuAccount>();
+
+/** The times of threads are precise. The process's total is in ticks, but it misses no thread. */
+export function readCpuMs(child: ChildProcess): number {
+  const { pid } = child;
+  const account = cpuAccounts.getOrInsert(child, { msByThread: new Map(), unseenMs: 0 });
   const fields = fs.readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
-  let threadsMs = 0;
   for (const thread of fs.readdirSync(`/proc/${pid}/task`)) {
     try {
-      threadsMs += parseInt(fs.readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')) / 1e6;
+      const stat = fs.readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8');
+      account.msByThread.set(thread, parseInt(stat) / 1e6);
     } catch {
       // The thread has just exited.
     }
   }
-  // The sum over threads is precise, but only the process total includes threads that have exited.
-  return Math.max(threadsMs, (Number(fields[11]) + Number(fields[12])) * msPerClockTick);
+  const threadsMs = sum([...account.msByThread.values()]);
+  const totalMs = (Number(fields[11]) + Number(fields[12])) * msPerClockTick;
+  account.unseenMs = Math.max(account.unseenMs, totalMs - threadsMs);
+  return threadsMs + account.unseenMs;
 }
 
 function readStatusBytes({ pid }: ChildProcess, field: string): number {

@@ -5,6 +5,7 @@ import { clientCommands } from './client-commands.js';
 import { controllers } from './controllers.js';
 import { envtest } from './envtest.js';
 import { fanOut } from './fan-out.js';
+import { growthCases } from './growth.js';
 import { blame, resumingWatchers } from './history.js';
 import { informer } from './informer.js';
 import { largeClusterCases } from './large-cluster.js';
@@ -43,6 +44,7 @@ export const cases: readonly Case[] = [
   reconnect,
   resumingWatchers,
   blame,
+  ...growthCases,
   ...largeClusterCases,
   informer,
   operator,

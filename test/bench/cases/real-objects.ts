@@ -46,12 +46,15 @@ class Round {
     for (const [index, watcher] of watchers.entries())
       (await watcher.watch(`/api/v1/${watchPaths[index]}`, protobuf)).resume();
     await this.#writePods();
-    await this.#listPods('');
+    await this.#measure('first list', 1, 1, this.#lists.listAll);
+    await this.#listPodsInOtherForms('');
     await this.#writeLargeObjects();
     for (const client of [...watchers, this.#writer]) client.close();
 
     await server.restart();
-    await this.#listPods(' after a restart');
+    await this.#measure('first list after a restart', 1, 1, this.#lists.listAll);
+    this.#record("from the process's start to the first list: CPU", server.cpuMs(), 'ms');
+    await this.#listPodsInOtherForms(' after a restart');
     const listSecrets = () =>
       this.#lists.listInPages({ path: `${base}/secrets`, accept: acceptAs('Table') });
     await this.#measure('first Table of 200 kB Secrets', 1, 1, listSecrets);
@@ -86,10 +89,9 @@ class Round {
     );
   }
 
-  async #listPods(when: string): Promise<void> {
+  async #listPodsInOtherForms(when: string): Promise<void> {
     const lists = this.#lists;
     const pagesAs = (kind: string) => () => lists.listInPages({ accept: acceptAs(kind) });
-    await this.#measure(`first list${when}`, 1, 1, lists.listAll);
     await this.#measure(`each node's first list${when}`, lists.nodeCount, 4, lists.listByNode);
     await this.#measure(`all Pods as a Table${when}`, 2, 1, pagesAs('Table'));
     await this.#measure(`all Pods' metadata${when}`, 2, 1, pagesAs('PartialObjectMetadataList'));
