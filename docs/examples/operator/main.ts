@@ -1,5 +1,5 @@
 // Runs the operator against the cluster in $KUBECONFIG, or in a Pod with --in-cluster. Start it
-// with `node main.ts` on Node.js 22.18 or later.
+// with `node main.ts`.
 import { hostname } from 'node:os';
 import { KubeConfig } from '@kubernetes/client-node';
 import { whileLeading } from './leader.ts';
