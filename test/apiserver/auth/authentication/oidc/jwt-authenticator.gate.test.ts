@@ -244,7 +244,7 @@ ${more}`,
   const authenticator = await watchAuthenticationConfig(parseFlags(['--api-audiences=api']), file, {
     clock,
     lifetime: end,
-    log: (_message, _fields, error) => error !== undefined && errors.push(error),
+    log: (message, fields) => message === 'failed to reload file' && errors.push(fields.error),
   });
   const nameNow = async (): Promise<string | undefined> => {
     const result = await authenticator.authenticate(
