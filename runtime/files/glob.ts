@@ -1,4 +1,5 @@
-// Finds manifest files by path, directory or glob. fs.glob needs Node.js 22.
+// Finds manifest files by path, directory or glob. Unlike fs.glob, it matches hidden files, and
+// reports the directories that it skips.
 import { existsSync } from 'node:fs';
 import { lstat, readdir, stat } from 'node:fs/promises';
 import { join, parse } from 'node:path';

@@ -69,14 +69,11 @@ export function findOrigin(source: ValueSummary, own: ValueSummary): Origin {
   if (source.clusterUid && source.clusterUid.key === own.clusterUid?.key)
     return source.clusterUid.uid === own.clusterUid.uid ? 'same-cluster' : 'another-cluster';
   if (source.serverKeys.size > 0 && own.serverKeys.size > 0)
-    return overlap(source.serverKeys, own.serverKeys) ? 'same-cluster' : 'another-cluster';
+    return source.serverKeys.isDisjointFrom(own.serverKeys) ? 'another-cluster' : 'same-cluster';
   if (isIdentified(own) && !isIdentified(source)) return 'another-cluster';
   // Without a common write, every key may have been rewritten and compacted since.
-  return overlap(source.oldestWrites, own.oldestWrites) ? 'same-cluster' : 'unknown';
+  return source.oldestWrites.isDisjointFrom(own.oldestWrites) ? 'unknown' : 'same-cluster';
 }
 
 const isIdentified = ({ clusterUid, serverKeys }: ValueSummary): boolean =>
   clusterUid !== undefined || serverKeys.size > 0;
-
-const overlap = (one: ReadonlySet<string>, other: ReadonlySet<string>): boolean =>
-  [...one].some((item) => other.has(item));
