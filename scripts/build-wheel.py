@@ -33,7 +33,7 @@ def test_settings(cluster):
 def platform_tag() -> str:
     machine = platform.machine()
     if platform.system() == "Darwin":
-        # Node.js 24 needs macOS 13.5, and a tag can name only a major version.
+        # Node.js needs macOS 13.5, and a tag can name only a major version.
         return f"macosx_14_0_{machine}"
     if platform.libc_ver()[0] != "glibc":
         return re.sub(r"[-.]", "_", sysconfig.get_platform())
@@ -59,7 +59,7 @@ def main() -> None:
         f"License-Expression: {manifest['license']}",
         *(f"License-File: {name}" for name in LICENSES),
         "Classifier: Framework :: Pytest",
-        "Requires-Python: >=3.10",
+        "Requires-Python: >=3.15",
         "Description-Content-Type: text/markdown",
         "",
         DESCRIPTION,

@@ -105,7 +105,7 @@ class Fault:
     def _is_removed(self) -> bool:
         return self._id in self._server.removed_fault_counts
 
-    def __enter__(self) -> "Fault":
+    def __enter__(self) -> Fault:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -1,7 +1,5 @@
 """Makes Kubernetes clients and child processes reach the test's cluster instead of the user's."""
 
-from __future__ import annotations
-
 import gc
 import importlib
 import os
@@ -95,7 +93,7 @@ def _replace(patch: pytest.MonkeyPatch, module: str, path: str, value: object) -
     *parents, name = path.split(".")
     try:
         patch.setattr(reduce(getattr, parents, sys.modules[module]), name, value)
-    except (AttributeError, KeyError):
+    except AttributeError, KeyError:
         raise _redirect_error(module.split(".")[0], f"it has no {module}.{path}") from None
 
 

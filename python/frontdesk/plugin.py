@@ -1,15 +1,12 @@
 """The pytest plugin: fixtures, settings and failure reports. It starts nothing until it is used."""
 
-# pytest loads this module in every run, also in versions that lack the types in the annotations.
-from __future__ import annotations
-
-import importlib
 import json
 import os
 import re
 import shlex
 import sys
 import time
+import tomllib
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import ExitStack, nullcontext
 from pathlib import Path
@@ -88,7 +85,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_teardown(nextitem: pytest.Item | None) -> Generator[None, Any, None]:
+def pytest_runtest_teardown(nextitem: pytest.Item | None) -> Generator[None, Any]:
     yield
     # Consecutive tests share the isolation, because its search for clients visits every object.
     if not _uses_cluster(nextitem):
@@ -102,10 +99,9 @@ def pytest_unconfigure() -> None:
 def _read_setting(config: pytest.Config, name: str) -> Any:
     try:
         return config.getini(name)
-    except (TypeError, pytest.UsageError):
+    except TypeError, pytest.UsageError:
         # In native TOML, pytest allows one type for a setting, but these take those of the marker.
-        toml = importlib.import_module("tomllib" if sys.version_info >= (3, 11) else "tomli")
-        document = toml.loads(Path(config.inipath or "").read_text("utf-8"))
+        document = tomllib.loads(Path(config.inipath or "").read_text("utf-8"))
         return document.get("tool", document)["pytest"][name]
 
 
@@ -211,7 +207,7 @@ def _fail_on_unmatched_rules(cluster: Cluster) -> None:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any]:
     report = (yield).get_result()
     if report.when == "call" and report.passed:
         _passed_items.add(item)

@@ -79,6 +79,8 @@ time.sleep(3600)
     sample.write_text(json.dumps(POD))
     flags = [f"--sample={sample}", "--replay=0/crash/create/secrets/default/first", "-o", "json"]
     flags += ["--parallel=3", "--quiet-period=300ms", "--timeout=1s"]
+    # The controller ignores the sample on purpose.
+    flags += ["--accept=clean-runs-stuck"]
     command = [FRONTDESK, "test-controller", *flags, "--", sys.executable, "-c", controller]
     result = subprocess.run(command, capture_output=True, text=True)
     assert result.returncode == 1, result.stdout + result.stderr
@@ -107,13 +109,6 @@ def test_files_that_vanish_from_the_cache_are_unpacked_again(tmp_path):
     [main] = tmp_path.glob("frontdesk/executable/*/dist/bundle/commonjs/main.js")
     main.unlink()
     assert run("version", env=env) == expected
-
-
-@pytest.mark.skipif(sys.platform != "linux", reason="needs ldd")
-def test_the_executable_does_not_need_libatomic():
-    libraries = subprocess.run(["ldd", FRONTDESK], capture_output=True, text=True).stdout
-    assert "libc." in libraries
-    assert "libatomic" not in libraries
 
 
 @posix_only

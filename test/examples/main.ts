@@ -51,7 +51,7 @@ const examples: readonly Example[] = [
       '.venv/bin/ruff check && .venv/bin/ruff format --check && .venv/bin/mypy',
       '.venv/bin/pytest',
       // The plugin is loaded by every pytest in the environment, so it must work with an old one.
-      `.venv/bin/pip install --quiet 'pytest<7' && .venv/bin/pytest -p no:xdist -p no:anyio tests/test_cluster.py -k reset`,
+      `.venv/bin/pip install --quiet pytest==7.3.2 && .venv/bin/pytest -p no:xdist -p no:anyio tests/test_cluster.py -k reset`,
     ],
     stepMaxMs: 600_000,
   },
