@@ -12,10 +12,9 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const timeoutMs = 600_000;
 
-/** pnpm 10 is the last major version that runs on Node.js 20. */
 const managers = {
   npm: ['npm', 'install', '--no-audit', '--no-fund'],
-  pnpm: ['npx', '--yes', 'pnpm@10', 'add'],
+  pnpm: ['npx', '--yes', 'pnpm@12', 'add'],
   yarn: ['npx', '--yes', 'yarn@1', 'add'],
 };
 
@@ -64,7 +63,7 @@ beforeAll(async () => {
   const tarball = await run(directory, 'npm', 'pack', root, '--ignore-scripts', '--silent');
   sources['the tarball'] = join(directory, tarball);
   // Two concurrent `npx` would both download pnpm, and one would replace the files that the other runs.
-  await run(directory, 'npx', '--yes', 'pnpm@10', '--version');
+  await run(directory, 'npx', '--yes', 'pnpm@12', '--version');
 }, timeoutMs);
 afterAll(() => rm(directory, { recursive: true }), timeoutMs);
 
@@ -92,11 +91,14 @@ it.concurrent.each([
   async (manager, source) => {
     const project = await mkdtemp(join(directory, 'project-'));
     await writeFile(join(project, 'package.json'), '{ "private": true }');
-    // pnpm builds a git dependency only if the project allows that exact commit.
-    if (source === 'a git URL') {
-      const settings = `onlyBuiltDependencies: ['frontdesk@${sources[source]}']\n`;
-      await writeFile(join(project, 'pnpm-workspace.yaml'), settings);
-    }
+    // pnpm needs a decision for each install script, and for the exact commit of a git dependency.
+    const allowBuilds = {
+      lmdb: false,
+      'msgpackr-extract': false,
+      protobufjs: false,
+      ...(source === 'a git URL' && { [`frontdesk@${sources[source]}`]: true }),
+    };
+    await writeFile(join(project, 'pnpm-workspace.yaml'), JSON.stringify({ allowBuilds }));
     await run(project, ...managers[manager], sources[source]);
 
     expect(await run(project, 'node_modules/.bin/frontdesk', 'version')).toMatch(/^frontdesk \d/);
