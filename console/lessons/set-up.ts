@@ -1,6 +1,6 @@
 import type { Lesson, LessonStep } from './lesson.js';
 
-export type ShellCommand = Pick<LessonStep, 'command' | 'keepsRunning'>;
+export type ShellCommand = Pick<LessonStep, 'command' | 'control' | 'keepsRunning'>;
 
 /** Returns the commands that lead from any state to the precondition of the step with this index. */
 export function listSetUpCommands(

@@ -26,16 +26,15 @@ interface DrawerProps {
 interface LessonButtonProps extends Pick<DrawerProps, 'lessons'> {
   /** Without a title, the button opens the list. */
   readonly title?: string;
-  readonly label?: string;
   readonly children: ComponentChildren;
 }
 
-function LessonButton({ lessons, title, label, children }: LessonButtonProps) {
+function LessonButton({ lessons, title, children }: LessonButtonProps) {
   const open = (): void => {
     lessons.select(title);
   };
   return (
-    <button type="button" aria-label={label} onClick={open}>
+    <button type="button" onClick={open}>
       {children}
     </button>
   );
@@ -131,12 +130,13 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
 function LessonItem({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) {
   const { title, minutes } = lesson;
   const status = lessons.done.value.has(title) ? '✓ done' : `${minutes} min`;
-  // Each subject is a list of its own, so a screen reader would not tell the place in the course.
-  const label = `${numberOf(lesson)}. ${title} ${status}`;
   return (
     <li>
-      <LessonButton lessons={lessons} title={title} label={label}>
-        <b>{title}</b> <span>{status}</span>
+      <LessonButton lessons={lessons} title={title}>
+        <b>
+          {numberOf(lesson)}. {title}
+        </b>{' '}
+        <span>{status}</span>
       </LessonButton>
     </li>
   );

@@ -1,4 +1,5 @@
 // Renders a lesson step: its explanation, its command, and an optional button with the same effect.
+import { useEffect } from 'preact/hooks';
 import { secondTerminalHint, type LessonStep, type Prediction } from '../../lessons/lesson.js';
 import type { LessonProgress } from '../../lessons/progress.js';
 import { isTyped } from '../../lessons/results.js';
@@ -120,6 +121,13 @@ export function SetUp({ app, lessons, progress: { setUpCommands, position } }: S
     position.setUp === 'last step'
       ? 'The next step needs the result of the skipped one.'
       : 'The set-up ends all faults, deletes what this lesson has created, and repeats the earlier steps.';
+  const { canKill = false, mayControl = false } = app.hello.value ?? {};
+  // Without `frontdesk learn`, the page sends the controls that equal that program's commands.
+  const sendsControls = !canKill && mayControl;
+  useEffect(() => {
+    if (sendsControls && position.setUp === 'all steps')
+      void app.sendCommand({ type: 'heal', member: 'all' });
+  }, [app, sendsControls, position]);
   if (embedder.value !== undefined)
     return (
       <section class="running" role="status">
@@ -127,8 +135,13 @@ export function SetUp({ app, lessons, progress: { setUpCommands, position } }: S
       </section>
     );
   const commands = setUpCommands.filter(
-    ({ command }) => app.hello.value?.canKill === true || !command.startsWith('frontdesk learn'),
+    ({ command }) => canKill || !command.startsWith('frontdesk learn'),
   );
+  const controls = sendsControls ? setUpCommands.flatMap(({ control }) => control ?? []) : [];
+  const finish = async (): Promise<void> => {
+    for (const control of controls) await app.sendCommand(control);
+    lessons.finishSetUp();
+  };
   return (
     <section>
       <p>{purpose} Paste this line into your terminal. Some of its commands may print errors.</p>
@@ -136,9 +149,14 @@ export function SetUp({ app, lessons, progress: { setUpCommands, position } }: S
       {commands.some(({ keepsRunning }) => keepsRunning) && (
         <p>{withInlineCode('It starts a command in the background, which `fg` brings back.')}</p>
       )}
+      {controls.length > 0 && (
+        <p>
+          Continue then sends this to the server: {controls.map(({ type }) => type).join(', ')}.
+        </p>
+      )}
       <p class="step-actions">
         When it has finished:
-        <button type="button" onClick={lessons.finishSetUp}>
+        <button type="button" onClick={() => void finish()}>
           Continue
         </button>
       </p>
