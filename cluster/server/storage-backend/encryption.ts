@@ -60,11 +60,7 @@ export async function openEncryption(
     await import('../../../apiserver/encryption/index.js');
   const flag = 'encryption-provider-config';
   const text = encryptionConfig ?? (await readFlagFileText(flag, path));
-  const read = async ([contents = '']: readonly string[]) => ({
-    keys: await readEncryptionConfig(contents),
-    contents,
-  });
-  let current = await read([text]).catch((error: unknown) => {
+  let current = await parseConfig(text).catch((error: unknown) => {
     throw flagFileError(flag, path, error);
   });
   const listeners: (() => void)[] = [];
@@ -74,18 +70,16 @@ export async function openEncryption(
   };
   let guard: KeyAgreement | undefined;
   let checkReload: ReloadCheck | undefined;
-  const reload = async (files: readonly string[]): Promise<typeof current> => {
-    const reloaded = await read(files);
+  const reload = async ([contents = '']: readonly string[]): Promise<typeof current> => {
+    const reloaded = await parseConfig(contents);
     await checkReload?.({
       wrap: (store, resourceOf) =>
         new EncryptingStore(store, { keys: () => reloaded.keys, resourceOf }),
-      summarize: () => summarizeEncryptionConfig(reloaded.contents),
+      summarize: () => summarizeEncryptionConfig(contents),
     });
-    await guard
-      ?.changeKeys(summarizeEncryptionConfig(reloaded.contents))
-      .catch((cause: unknown) => {
-        throw new RetryableReloadError("the other servers' keys cannot be read", { cause });
-      });
+    await guard?.changeKeys(summarizeEncryptionConfig(contents)).catch((cause: unknown) => {
+      throw new RetryableReloadError("the other servers' keys cannot be read", { cause });
+    });
     return reloaded;
   };
   if (automaticReload)
@@ -113,4 +107,9 @@ export async function openEncryption(
       onChange({ ...current, keys: await readEncryptionConfig(contents) });
     },
   };
+}
+
+async function parseConfig(contents: string) {
+  const { readEncryptionConfig } = await import('../../../apiserver/encryption/index.js');
+  return { keys: await readEncryptionConfig(contents), contents };
 }

@@ -3,6 +3,7 @@ import { expect, it, jest } from '@jest/globals';
 import { createJoinTarget } from '../../../cli/commands/serve-join.js';
 import { parseFlags } from '../../../cluster/flags/config.js';
 import { createJoinToken } from '../../../cluster/server/certs/join-token.js';
+import { systemTimeMs } from '../../../runtime/time/clock.js';
 import { createClusterCa } from '../../support/certificates/cluster-ca.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { useFiles } from '../../support/use-files.js';
@@ -35,7 +36,7 @@ it("a restart warns of another cluster's token, but not of its own", async () =>
   onTestFinished(() => write.mockRestore());
   const { signal } = new AbortController();
   const restartWith = (ca) =>
-    createJoinTarget({ dataDir: '.' }, createJoinToken(ca, '127.0.0.1:1', Date.now()), signal);
+    createJoinTarget({ dataDir: '.' }, createJoinToken(ca, '127.0.0.1:1', systemTimeMs()), signal);
   await restartWith(own);
   expect(write.mock.calls).toEqual([]);
   await restartWith(createClusterCa());
