@@ -1,11 +1,15 @@
 // Fills the server of $KUBECONFIG with ConfigMaps; see procedure.sh.
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { ApiClient } from '../support/clients/api-client.js';
 
 const kubeconfig = readFileSync(process.env['KUBECONFIG']!, 'utf8');
 const api = new ApiClient(/server: (\S+)/.exec(kubeconfig)![1]!, kubeconfig);
 let remaining = Number(process.argv[2]);
-const data = { value: 'x'.repeat(Number(process.argv[3])) };
+const length = Number(process.argv[3]);
+// The database compresses values, so a repeated letter would not fill it.
+const noise = hash('shake256', '', { outputEncoding: 'base64', outputLength: length });
+const data = { value: noise.slice(0, length) };
 
 async function create(): Promise<void> {
   while (remaining-- > 0) {
