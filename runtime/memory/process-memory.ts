@@ -2,12 +2,13 @@
 // garbage collections. V8 schedules its own without regard to the container, so the garbage of lists
 // and deletions could pass that limit.
 import { measureMemory } from 'node:vm';
+import { largeObjectBytes } from '../scheduler/yield.js';
 import { sleep, type Clock } from '../time/clock.js';
 import { estimateUsedBytes, isMonitoredLimit, readAnonymousBytes } from './container-memory.js';
 import { readHeapLimitBytes } from './heap-limit.js';
 import type { Memory } from './memory.js';
 import { containerRangeBytes, thresholds } from './thresholds.js';
-import { exposeCollector, loadV8, tuneV8 } from './v8-flags.js';
+import { exposeCollector, loadV8, tuneV8, type Purpose } from './v8-flags.js';
 import { lowerV8ThreadPriority } from './v8-thread-priority.js';
 
 const copiedBytesPerCheck = 2 * 2 ** 20;
@@ -33,10 +34,12 @@ export class ProcessMemory {
   /** The allocated bytes after the last collection. */
   #liveBytes = 0;
   #copiedBytes = 0;
+  /** The bytes of large objects that were copied since the heap was last measured. */
+  #largeCopiedBytes = 0;
   #onResize: (() => void) | undefined;
   #collector: (() => void) | undefined;
-  #undoLargeHeapTuning: (() => void) | undefined;
-  #isTunedForLimit = false;
+  /** The tunings that are in effect, each with the function that undoes it. */
+  readonly #tunings = new Map<Purpose, () => void>();
 
   constructor(memory: Memory, readContainerLimitBytes: () => number) {
     this.#memory = memory;
@@ -45,6 +48,8 @@ export class ProcessMemory {
     memory.heapLimitBytes = readHeapLimitBytes();
     memory.onCopy = (bytes) => {
       this.#copiedBytes += bytes;
+      if (bytes > largeObjectBytes) this.#largeCopiedBytes += bytes;
+      if (this.#isInBurst) this.#setTuning('many buffers', true);
       if (this.#copiedBytes >= copiedBytesPerCheck) this.#collectIfContainerIsFull();
     };
   }
@@ -55,7 +60,7 @@ export class ProcessMemory {
       .filter((space) => !space.space_name.startsWith('new_'))
       .reduce((sum, space) => sum + space.space_used_size, 0);
     this.#memory.heapUsedBytes = usedBytes;
-    this.#tuneFor(usedBytes);
+    this.#tuneCollector();
     const limitBytes = this.#memory.heapLimitBytes;
     return { setting: '--max-old-space-size', usedBytes, limitBytes, rangeBytes: limitBytes };
   }
@@ -104,8 +109,7 @@ export class ProcessMemory {
   }
 
   #collect(execution: 'eager' | 'default'): Promise<unknown> {
-    if (!this.#isTunedForLimit) tuneV8('heap near its limit');
-    this.#isTunedForLimit = true;
+    this.#setTuning('heap near its limit', true);
     return measureMemory({ execution });
   }
 
@@ -124,13 +128,29 @@ export class ProcessMemory {
   }
 
   /** By default, each full collection of a large heap takes longer than an election timeout. */
-  #tuneFor(heapBytes: number): void {
-    if (heapBytes > thresholds.largeHeapAboveBytes && !this.#undoLargeHeapTuning) {
-      this.#undoLargeHeapTuning = tuneV8('large heap');
-      lowerV8ThreadPriority();
-    } else if (heapBytes <= thresholds.smallHeapBelowBytes) {
-      this.#undoLargeHeapTuning?.();
-      this.#undoLargeHeapTuning = undefined;
+  #tuneCollector(): void {
+    const wasLarge = this.#tunings.has('large heap');
+    const isLarge =
+      this.#memory.heapUsedBytes >
+      (wasLarge ? thresholds.smallHeapBelowBytes : thresholds.largeHeapAboveBytes);
+    this.#setTuning('large heap', isLarge);
+    if (isLarge && !wasLarge) lowerV8ThreadPriority();
+    this.#setTuning('many buffers', isLarge || this.#isInBurst);
+    this.#largeCopiedBytes = 0;
+  }
+
+  get #isInBurst(): boolean {
+    return (
+      this.#largeCopiedBytes > thresholds.burstAboveBytes &&
+      this.#containerLimitBytes >= thresholds.minBurstContainerBytes
+    );
+  }
+
+  #setTuning(purpose: Purpose, isWanted: boolean): void {
+    if (isWanted) this.#tunings.getOrInsertComputed(purpose, tuneV8);
+    else {
+      this.#tunings.get(purpose)?.();
+      this.#tunings.delete(purpose);
     }
   }
 }

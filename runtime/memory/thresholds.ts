@@ -37,6 +37,10 @@ export const thresholds = {
   // garbage can pass the first size, so V8's defaults return once it is below the second.
   largeHeapAboveBytes: 192 * mib,
   smallHeapBelowBytes: 144 * mib,
+  // While this many bytes of large objects are copied between two polls, a small heap is collected
+  // less often. It then holds more garbage, which only a container of the second size can afford.
+  burstAboveBytes: 2 * mib,
+  minBurstContainerBytes: 2048 * mib,
 
   /** The memory that a busy server needs besides its objects, as in docs/guides/run-a-server.md. */
   baseBytes: 200 * mib,

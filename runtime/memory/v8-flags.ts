@@ -1,9 +1,14 @@
-// Every V8 flag that frontdesk sets, with the versions of Node.js on which it was tried. V8 does not
+// Every V8 flag that frontdesk sets. Each was tried on Node.js 26, which has V8 14.6. V8 does not
 // promise that a flag can change in a running process, so run this file's tests on a new version.
 import type * as V8 from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-type Purpose = 'large heap' | 'heap near its limit' | 'streaming' | 'short check';
+export type Purpose =
+  | 'many buffers'
+  | 'large heap'
+  | 'heap near its limit'
+  | 'streaming'
+  | 'short check';
 
 interface Tuning {
   readonly purpose: Purpose;
@@ -14,36 +19,30 @@ interface Tuning {
 }
 
 const tunings: readonly Tuning[] = [
-  // Tried on Node.js 24 and 26. Every 64 MB of new buffers and TLS connections start a full
-  // collection, unless they count toward the heap's own limit. That limit must then grow slowly, or
-  // the garbage would reach the size of all cached objects. At 5,000 Nodes, 30% gives a collection
-  // about once a minute. After 100 seconds without one, V8 starts one whose pause is twice as long.
+  // Every 64 MB of new buffers and TLS connections start a full collection, unless they count toward
+  // the heap's own limit. Those collections take a third of the CPU time of large writes.
   {
-    purpose: 'large heap',
-    v8Versions: /^1[34]\./,
+    purpose: 'many buffers',
+    v8Versions: /^14\./,
     flags: {
       '--external-memory-accounted-in-global-limit':
         '--no-external-memory-accounted-in-global-limit',
-      '--heap-growing-percent=30': '--heap-growing-percent=0',
     },
   },
-  // Tried on Node.js 24 and 26. Node.js 22 also applies the flags that this one implies, which turn
-  // off V8's threads and crash it. V8 plans to mark any heap in 500 ms, and the main thread does
-  // little else while marking is behind that plan (IncrementalMarkingSchedule). With this flag, the
-  // main thread marks in proportion to what it allocates, and V8's threads do the rest.
+  // The heap's limit must grow slowly, or the garbage would reach the size of all cached objects. At
+  // 5,000 Nodes, 30% gives a collection about once a minute. After 100 seconds without one, V8
+  // starts one whose pause is twice as long.
+  { purpose: 'large heap', flags: { '--heap-growing-percent=30': '--heap-growing-percent=0' } },
+  // V8 plans to mark any heap in 500 ms, and the main thread does little else while marking is
+  // behind that plan (IncrementalMarkingSchedule). With this flag, the main thread marks in
+  // proportion to what it allocates, and V8's threads do the rest. A version of V8 that also applied
+  // the flags that this one implies would turn off those threads and crash.
   {
     purpose: 'large heap',
-    v8Versions: /^1[34]\.6\./,
+    v8Versions: /^14\.6\./,
     flags: { '--predictable': '--no-predictable' },
   },
-  // Tried on Node.js 20, which follows that plan in a separate task. Without the task, the main
-  // thread still marks, but in shorter steps.
-  {
-    purpose: 'large heap',
-    v8Versions: /^11\.3\./,
-    flags: { '--no-incremental-marking-task': '--incremental-marking-task' },
-  },
-  // Tried on Node.js 20, 22, 24 and 26. Above 80% of the limit, V8 would abort as soon as four
+  // Above 80% of the limit, V8 would abort as soon as four
   // collections in a row take most of the time.
   {
     purpose: 'heap near its limit',
@@ -51,18 +50,18 @@ const tunings: readonly Tuning[] = [
       '--no-detect-ineffective-gcs-near-heap-limit': '--detect-ineffective-gcs-near-heap-limit',
     },
   },
-  // Tried on Node.js 20, 22, 24 and 26. The young generation would fill with dead buffers.
+  // The young generation would fill with dead buffers.
   {
     purpose: 'streaming',
     flags: { '--semi-space-growth-factor=1': '--semi-space-growth-factor=2' },
   },
-  // Tried on Node.js 20, 22, 24 and 26. A check ends before inlining pays for its compilation.
+  // A check ends before inlining pays for its compilation.
   { purpose: 'short check', flags: { '--no-turbo-inlining': '--turbo-inlining' } },
 ];
 
 /**
  * The command-line flags of a server for a test suite, which runs most code only a few thousand
- * times. Tried on Node.js 20, 22, 24 and 26.
+ * times.
  */
 export const testServerFlags = [
   // Most startup allocations survive. With the default young generation, they cause a dozen garbage
@@ -113,7 +112,7 @@ export function tuneV8(purpose: Purpose): () => void {
   return restore;
 }
 
-/** Returns a function that frees all garbage before it returns. Tried on Node.js 20, 22, 24 and 26. */
+/** Returns a function that frees all garbage before it returns. */
 export function exposeCollector(): () => void {
   loadV8().setFlagsFromString('--expose-gc');
   // Safe because the flag gives each new context this function.

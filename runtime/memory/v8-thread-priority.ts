@@ -8,7 +8,7 @@ const niceIncrement = 10;
 
 /**
  * Makes V8's threads yield to the main thread. It finds them by their name, which they have only on
- * Linux with Node.js 24 or later. The change lasts, because raising a priority needs privileges.
+ * Linux. The change lasts, because raising a priority needs privileges.
  */
 export function lowerV8ThreadPriority(): void {
   if (process.platform !== 'linux') return;

@@ -22,11 +22,9 @@ it.each([
   expect(limitMibWith(flags, options)).toBe(limitMib);
 });
 
-// Node.js 20 lacks this flag.
 const percentFlag = '--max-old-space-size-percentage';
-if (process.allowedNodeEnvironmentFlags.has(percentFlag))
-  it.each(['=', ' '])(`${percentFlag}%s2.5 overrides --max-old-space-size`, (separator) => {
-    const machineMib = Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 20;
-    const limitMib = limitMibWith(`${percentFlag}${separator}2.5 --max-old-space-size=9000`);
-    expect(limitMib).toBeCloseTo(0.025 * machineMib, 0);
-  });
+it.each(['=', ' '])(`${percentFlag}%s2.5 overrides --max-old-space-size`, (separator) => {
+  const machineMib = Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 20;
+  const limitMib = limitMibWith(`${percentFlag}${separator}2.5 --max-old-space-size=9000`);
+  expect(limitMib).toBeCloseTo(0.025 * machineMib, 0);
+});

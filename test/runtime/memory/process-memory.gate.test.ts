@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
-import { selectFlags } from '../../../runtime/memory/v8-flags.js';
 
 const urlOf = (name: string) => new URL(`../../../runtime/${name}.js`, import.meta.url).href;
 
@@ -39,6 +38,27 @@ it('V8 is tuned above 192 MiB of heap, until it is back at 144 MiB', () => {
       memory.measureHeap();
       console.log(v8.cachedDataVersionTag() !== defaults);
     }`);
-  const hasFlags = String(selectFlags('large heap').length > 0);
-  expect(output.split('\n')).toEqual(['false', hasFlags, hasFlags, 'false']);
+  expect(output.split('\n')).toEqual(['false', 'true', 'true', 'false']);
 });
+
+it.each([
+  { limitMib: Infinity, objectKib: 100, isTuned: true },
+  { limitMib: 2048, objectKib: 100, isTuned: true },
+  { limitMib: 1024, objectKib: 100, isTuned: false },
+  { limitMib: 128, objectKib: 100, isTuned: false },
+  { limitMib: Infinity, objectKib: 64, isTuned: false },
+])(
+  'a burst of objects of $objectKib KiB, with a limit of $limitMib MiB, tunes V8 while it lasts: $isTuned',
+  ({ limitMib, objectKib, isTuned }) => {
+    const output = run(`
+      const state = new Memory();
+      const limited = new ProcessMemory(state, () => ${limitMib} * 2 ** 20);
+      const defaults = v8.cachedDataVersionTag();
+      for (let count = 0; count < 50; count++) state.onCopy(${objectKib} * 1024);
+      for (let poll = 0; poll < 3; poll++) {
+        console.log(v8.cachedDataVersionTag() !== defaults);
+        limited.measureHeap();
+      }`);
+    expect(output.split('\n')).toEqual([isTuned, isTuned, false].map(String));
+  },
+);

@@ -20,7 +20,8 @@ const program = `
 
   const flagsHash = v8.cachedDataVersionTag();
   process.on('exit', () => console.log('restored:', v8.cachedDataVersionTag() === flagsHash));
-  for (const purpose of ['heap near its limit', 'streaming', 'short check']) tuneV8(purpose);
+  for (const purpose of ['many buffers', 'heap near its limit', 'streaming', 'short check'])
+    tuneV8(purpose);
   exposeCollector()();
   let restore;
   const batches = [];

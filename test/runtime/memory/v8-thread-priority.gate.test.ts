@@ -4,17 +4,13 @@ import { expect, it } from '@jest/globals';
 
 const moduleUrl = new URL('../../../runtime/memory/v8-thread-priority.js', import.meta.url);
 
-// Before Node.js 24, V8's threads have no names, so the program names four threads itself. The
-// second call must not lower the priority further.
+// The second call must not lower the priority further.
 const program = `
-  import { readdirSync, writeFileSync } from 'node:fs';
+  import { readdirSync } from 'node:fs';
   import { getPriority } from 'node:os';
   import { lowerV8ThreadPriority } from '${moduleUrl.href}';
 
   const threads = readdirSync('/proc/self/task').map(Number);
-  if (parseInt(process.versions.node) < 24)
-    for (const id of threads.filter((id) => id !== process.pid).slice(0, 4))
-      writeFileSync('/proc/self/task/' + id + '/comm', 'V8Worker');
   lowerV8ThreadPriority();
   lowerV8ThreadPriority();
   const changed = threads.map((id) => getPriority(id)).filter((it) => it !== getPriority());
