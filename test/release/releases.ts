@@ -1,6 +1,9 @@
 /** The commit of the last release, with which the tests and the benchmarks compare this build. */
 export const lastRelease = 'ae6c99b95';
 
+/** The first commit that writes format 3. It has a recorded data directory, as the releases do. */
+export const firstOfFormat3 = 'e0ed3885e';
+
 /** The releases of format 2. Each has a recorded data directory in test/store/upgrade. */
 export const releases = [
   '3bf1aeac',

@@ -5,14 +5,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { releases } from '../../release/releases.js';
+import { firstOfFormat3, releases } from '../../release/releases.js';
 import { program } from '../../support/program.js';
 import { base64, fixturePath, readStore, startFixtureServer } from './server.js';
 
 let scratch, directory, expected, originalCa, server;
 const readCa = () => readFileSync(join(directory, 'data/pki/ca.crt'), 'utf8');
 
-const starts = releases.flatMap((commit) => [
+const starts = [...releases, firstOfFormat3].flatMap((commit) => [
   [commit, 'first'],
   [commit, 'second'],
 ]);
