@@ -44,6 +44,8 @@ export interface Case {
   readonly isReplicated?: boolean;
   /** The case calls the store's etcd API, at `Server.etcdUrls`. */
   readonly servesEtcdApi?: boolean;
+  /** Starts no API server, but only `frontdesk etcd` or etcd, at `Server.etcdUrls`. */
+  readonly isStoreOnly?: boolean;
   /** Each round gets a new server. By default, all rounds of a case share one. */
   readonly needsNewServer?: boolean;
   /** Limits the rounds of a slow case, unless --rounds is given. */

@@ -105,8 +105,9 @@ function selectTargets({ servers, against = [], variant = [], profile }: Options
 async function runCase(benchCase: Case, rounds: number, scale: Scale): Promise<void> {
   const { name, targets: kinds = ['frontdesk', 'real'] } = benchCase;
   const order = targets.filter(
-    ({ kind, isCurrentBuild, directory }) =>
+    ({ kind, isCurrentBuild, directory, storeCommand }) =>
       kinds.includes(kind) &&
+      (storeCommand !== undefined || !benchCase.isStoreOnly) &&
       (directory !== undefined || !benchCase.needsCheckout) &&
       (isCurrentBuild || !benchCase.needsCurrentBuild),
   );

@@ -1,5 +1,6 @@
 // A server under test: its processes, its files and a client. CPU time and memory are read from
 // /proc, so the benchmark needs Linux.
+import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -22,6 +23,8 @@ export interface Target {
   readonly directory?: string;
   /** Where to write the CPU profiles of measured intervals. */
   readonly profileDirectory?: string | undefined;
+  /** Runs the store without an API server, and takes etcd's flags. */
+  readonly storeCommand?: readonly string[];
   /** Starts one API server. `flags` has --etcd-servers if it must use a real etcd. */
   launch(server: Server, flags: readonly string[]): void;
 }
@@ -135,6 +138,11 @@ export class Server {
     const memberCount = isReplicated ? 3 : 1;
     const ports = await freePorts(usesEtcd ? (serversOnEtcd ?? 1) : memberCount);
     const server = new Server(target, ports, name);
+    if (benchCase.isStoreOnly) {
+      const url = await server.#startEtcd(1, storeFlags, target.storeCommand);
+      await retry(async () => assert((await fetch(`${url}/health`)).ok));
+      return server;
+    }
     const { admin, user } = tokens;
     const users = `${admin},${admin},1,system:masters\n${user},${user},2\n`;
     const commonFlags = [
@@ -275,10 +283,15 @@ export class Server {
   }
 
   /** Returns the client URLs, separated by commas. */
-  async #startEtcd(memberCount: number, flags: readonly string[]): Promise<string> {
+  async #startEtcd(
+    memberCount: number,
+    flags: readonly string[],
+    [program = 'etcd', ...args]: readonly string[] = [],
+  ): Promise<string> {
     const clientUrls = await freeUrls(memberCount);
     for (const [at, peerFlags] of (await createPeerFlags(memberCount)).entries()) {
-      this.spawnServer('etcd', [
+      this.spawnServer(program, [
+        ...args,
         `--data-dir=etcd-data-${at}`,
         `--listen-client-urls=${clientUrls[at]}`,
         `--advertise-client-urls=${clientUrls[at]}`,

@@ -42,6 +42,7 @@ function frontdeskAt(directory: string, version: string, options: BuildOptions):
     version,
     directory,
     profileDirectory,
+    storeCommand: [process.execPath, ...program, 'etcd'],
     launch(server, flags) {
       server.spawnServer(process.execPath, [
         ...program,
@@ -130,6 +131,7 @@ export function realServer(): Target | undefined {
     name: 'kube-apiserver',
     kind: 'real',
     version: `kube-apiserver ${versionOf(apiserver)} with etcd ${versionOf(etcd)}`,
+    storeCommand: [etcd],
     launch(server, flags) {
       const keyPath = server.writeFile('service-account.key', signingKey);
       // kube-apiserver joins the values of a repeated flag.

@@ -4,6 +4,7 @@ import { accessControlCases } from './access-control.js';
 import { clientCommands } from './client-commands.js';
 import { controllers } from './controllers.js';
 import { envtest } from './envtest.js';
+import { etcdRpcCases } from './etcd-rpcs.js';
 import { fanOut } from './fan-out.js';
 import { growthCases } from './growth.js';
 import { blame, resumingWatchers } from './history.js';
@@ -19,6 +20,7 @@ import { realObjects } from './real-objects.js';
 import { replicatedCases } from './replicated.js';
 import { etcdCases, requestCases } from './requests.js';
 import { largeSimulation, orderedRollout, simulation, simulationScaling } from './simulation.js';
+import { storeCommandCases } from './store-commands.js';
 import { testController } from './test-controller.js';
 import { tryRepositoryCases } from './try-repository.js';
 import { validateCases } from './validate.js';
@@ -45,6 +47,8 @@ export const cases: readonly Case[] = [
   resumingWatchers,
   blame,
   ...growthCases,
+  ...etcdRpcCases,
+  ...storeCommandCases,
   ...largeClusterCases,
   informer,
   operator,

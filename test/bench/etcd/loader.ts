@@ -3,6 +3,7 @@
 import http2, { type ClientHttp2Session } from 'node:http2';
 import { methodType, type PartialMessage } from '../../../store/etcd-server/codec.js';
 import type { Methods } from '../../../store/etcd-server/messages.js';
+import { methods } from '../../../store/etcd-server/rpc.js';
 
 const clientsPerConnection = 10;
 const frameHeaderBytes = 5;
@@ -14,6 +15,8 @@ export interface Load {
 }
 
 export class EtcdLoader {
+  /** The token from `Authenticate` that each call sends. */
+  token: string | undefined;
   readonly #clients: number;
   readonly #sessions: readonly ClientHttp2Session[];
 
@@ -39,9 +42,12 @@ export class EtcdLoader {
       const stream = this.#open(path, client);
       const chunks: Buffer[] = [];
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-      stream.on('trailers', (trailers: http2.IncomingHttpHeaders) => {
-        if (trailers['grpc-status'] !== '0') reject(new Error(String(trailers['grpc-message'])));
-      });
+      // The status of an error can come in the headers.
+      for (const event of ['response', 'trailers'])
+        stream.on(event, (headers: http2.IncomingHttpHeaders) => {
+          if ((headers['grpc-status'] ?? '0') !== '0')
+            reject(new Error(`${path}: ${headers['grpc-message']}`));
+        });
       stream.on('end', () => {
         const bytes = chunks.length === 1 ? chunks[0] : Buffer.concat(chunks);
         if (!bytes || bytes.length < frameHeaderBytes) reject(new Error(`${path}: no answer`));
@@ -64,21 +70,38 @@ export class EtcdLoader {
     const { request, response } = methodType('etcdserverpb.Watch/Watch');
     return new Promise((resolve, reject) => {
       const stream = this.#open('etcdserverpb.Watch/Watch', client);
-      let rest: Buffer = Buffer.alloc(0);
-      stream.on('data', (chunk: Buffer) => {
-        rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-        while (rest.length >= frameHeaderBytes) {
-          const end = frameHeaderBytes + rest.readUInt32BE(1);
-          if (rest.length < end) return;
-          const message = response.decode(rest.subarray(frameHeaderBytes, end));
-          rest = rest.subarray(end);
-          if (message.created) resolve();
-          if (message.events.length > 0) onEvents(message.events.length);
-        }
+      onFrames(stream, (frame) => {
+        const message = response.decode(frame);
+        if (message.created) resolve();
+        if (message.events.length > 0) onEvents(message.events.length);
       });
       stream.on('error', reject);
       const create = { key: Buffer.from(key), start_revision: startRevision };
       stream.write(encodeFrame(request.encode({ create_request: create })));
+    });
+  }
+
+  /** Sends one message on a stream, and reads until its end, or until `isLast` accepts a response. */
+  receive<Path extends keyof Methods>(
+    path: Path,
+    request: PartialMessage<Methods[Path][0]>,
+    isLast?: (response: Methods[Path][1]) => boolean,
+  ): Promise<void> {
+    const method = methodType(path);
+    return new Promise((resolve, reject) => {
+      const stream = this.#open(path, 0);
+      onFrames(stream, (frame) => {
+        if (!isLast?.(method.response.decode(frame))) return;
+        resolve();
+        stream.close(http2.constants.NGHTTP2_CANCEL);
+      });
+      stream.on('trailers', (trailers: http2.IncomingHttpHeaders) => {
+        if (trailers['grpc-status'] === '0' && !isLast) resolve();
+      });
+      stream.on('close', () => reject(new Error(`${path} ended early`)));
+      stream.on('error', reject);
+      stream.write(encodeFrame(method.request.encode(request)));
+      if (!methods[path][0].startsWith('stream ')) stream.end();
     });
   }
 
@@ -118,8 +141,28 @@ export class EtcdLoader {
       ':path': `/${path}`,
       'content-type': 'application/grpc',
       te: 'trailers',
+      token: this.token,
     });
   }
+}
+
+function onFrames(stream: http2.ClientHttp2Stream, onFrame: (message: Buffer) => void): void {
+  let chunks: Buffer[] = [];
+  let missingBytes = frameHeaderBytes;
+  stream.on('data', (chunk: Buffer) => {
+    chunks.push(chunk);
+    missingBytes -= chunk.length;
+    if (missingBytes > 0) return;
+    let rest = chunks.length === 1 ? chunk : Buffer.concat(chunks);
+    for (;;) {
+      const end = frameHeaderBytes + (rest.length < frameHeaderBytes ? 0 : rest.readUInt32BE(1));
+      missingBytes = end - rest.length;
+      if (missingBytes > 0) break;
+      onFrame(rest.subarray(frameHeaderBytes, end));
+      rest = rest.subarray(end);
+    }
+    chunks = rest.length === 0 ? [] : [rest];
+  });
 }
 
 function encodeFrame(message: Buffer): Buffer {
