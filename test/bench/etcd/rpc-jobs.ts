@@ -29,6 +29,7 @@ const ttl = 3600;
 /** Returns a function that calls the unary methods of one service. */
 const clientOf =
   (loader: EtcdLoader, service: string) =>
+  // oxlint-disable-next-line typescript/no-explicit-any -- Safe because a wrong field fails the job.
   (method: string, request = {}): Promise<any> =>
     loader.call(`${service}/${method}` as never, request as never);
 
