@@ -172,7 +172,7 @@ const parameters = fc.record({
 /** A round has each action, in any order, and ends with a save. */
 const round = fc.tuple(
   fc.shuffledSubarray(actions, { minLength: actions.length }).map((it) => [...it, 'save']),
-  fc.iterator(parameters),
+  fc.array(parameters, { minLength: actions.length + 1, maxLength: actions.length + 1 }),
 );
 
 it('the editor agrees with validate after edits, checkouts, renames and new settings', async () => {
@@ -185,9 +185,9 @@ it('the editor agrees with validate after edits, checkouts, renames and new sett
   const user = new User(editor);
   const seed = Number(process.env.PROPERTY_SEED ?? 1);
   let [history, count] = [`seed ${seed}`, 0];
-  for (const [order, stream] of await fc.sample(round, { seed, numRuns: 3, unbiased: true }))
-    for (const action of order) {
-      const { mistake, ...rest } = stream.next().value;
+  for (const [order, choices] of await fc.sample(round, { seed, numRuns: 3, unbiased: true }))
+    for (const [index, action] of order.entries()) {
+      const { mistake, ...rest } = choices[index];
       const [original, ...texts] = mistake;
       const name = existsSync(original) ? original : otherNameOf(original);
       history += `; ${action} ${name} ${texts[1]} ${Object.values(rest).join()}`;
