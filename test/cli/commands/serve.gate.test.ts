@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -29,7 +30,8 @@ describe('a full disk', () => {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: { name },
-    data: { filler: 'x'.repeat(900_000) },
+    // The database would compress a repeated character.
+    data: { filler: randomBytes(675_000).toString('base64') },
   });
 
   it('the server logs a fatal error and exits on a full disk, and loses no acknowledged write', async () => {
