@@ -40,6 +40,7 @@ it('each flag that a page mentions exists', () => {
     'max-old-space-size',
     'no-headers',
     'prune',
+    'scale',
     'short',
     'show-labels',
     'wine',
