@@ -27,8 +27,9 @@ const lazyPackages = ['js-yaml', 're2js', '@peculiar/asn1-csr'];
  */
 function listPackageTree(name) {
   const directory = `node_modules/${name}`;
-  const { dependencies = {} } = readManifest(directory);
-  return [directory, ...Object.keys(dependencies).flatMap(listPackageTree)];
+  const { dependencies, peerDependencies } = readManifest(directory);
+  const needed = Object.keys({ ...dependencies, ...peerDependencies });
+  return [directory, ...needed.flatMap(listPackageTree)];
 }
 
 /**

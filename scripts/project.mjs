@@ -47,6 +47,7 @@ export const readJson = (path) => JSON.parse(readFileSync(fromRoot(path), 'utf8'
  * @property {string} [license]
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [devDependencies]
+ * @property {Record<string, string>} [peerDependencies]
  */
 
 /** @param {string} directory A package's directory, relative to the repository root. */
