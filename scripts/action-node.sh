@@ -1,7 +1,15 @@
 # The steps of the GitHub actions source this file. If the runner's Node.js is too old, it puts an
 # official build first on PATH. The change ends with the step, so the job keeps its own Node.js.
 
-# download_node DIRECTORY: an interrupted download leaves nothing at that path.
+# verify_archive FILE SUMS: fails unless the list SUMS has the file's name and SHA-256.
+verify_archive() {
+  # macOS has only shasum.
+  digest=$(sha256sum "$1" 2>/dev/null || shasum -a 256 "$1")
+  grep --quiet --line-regexp --fixed-strings "${digest%% *}  $1" "$2" ||
+    { echo "$1 does not have the SHA-256 in $2" >&2 && false; }
+}
+
+# download_node DIRECTORY: an interrupted or damaged download leaves nothing at that path.
 download_node() (
   version=v26.15.1
   case $RUNNER_OS in
@@ -10,10 +18,13 @@ download_node() (
     *) system=linux extension=tar.gz unpack=(tar -xzf) ;;
   esac
   name=node-$version-$system-$(tr '[:upper:]' '[:lower:]' <<<"$RUNNER_ARCH")
-  url=${NODEJS_ORG_MIRROR:-https://nodejs.org/dist}/$version/$name.$extension
+  archive=$name.$extension
+  url=${NODEJS_ORG_MIRROR:-https://nodejs.org/dist}/$version
+  download=(curl --fail --silent --show-error --location --proto-redir '=https' --retry 3 --remote-name)
   mkdir -p "$1.download" && cd "$1.download" &&
-    curl --fail --silent --show-error --location --retry 3 --output archive "$url" &&
-    "${unpack[@]}" archive && mv "$name" "$1"
+    "${download[@]}" "$url/SHASUMS256.txt" && "${download[@]}" "$url/$archive" &&
+    verify_archive "$archive" SHASUMS256.txt &&
+    "${unpack[@]}" "$archive" && mv "$name" "$1"
 )
 
 if ! node "$(dirname "${BASH_SOURCE[0]}")/check-node-version.cjs" 2>/dev/null; then

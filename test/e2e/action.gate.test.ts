@@ -1,6 +1,7 @@
 // Runs the steps of action.yml as the runner of GitHub Actions does, against the built program.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
@@ -139,6 +140,20 @@ describe('action.yml', () => {
   }, 60_000);
 });
 
+/** Lays out a release as nodejs.org does, and returns the path of its archive. */
+function writeMirror(): string {
+  const [version] = /v\d+\.\d+\.\d+/.exec(readFileSync(`${root}/scripts/action-node.sh`, 'utf8'));
+  const name = `node-${version}-linux-x64`;
+  const archive = `mirror/${version}/${name}.tar.gz`;
+  mkdirSync(`${name}/bin`, { recursive: true });
+  mkdirSync(`mirror/${version}`, { recursive: true });
+  writeFileSync(`${name}/bin/node`, `#!/bin/sh\nexec '${process.execPath}' "$@"`, { mode: 0o755 });
+  execFileSync('tar', ['-czf', archive, name]);
+  const digest = hash('sha256', readFileSync(archive));
+  writeFileSync(`mirror/${version}/SHASUMS256.txt`, `${digest}  ${name}.tar.gz\n`);
+  return archive;
+}
+
 describe('on an old Node.js', () => {
   /** Returns the variables of a runner whose `node` reports version 24. */
   function enterOldRunner() {
@@ -172,20 +187,24 @@ describe('on an old Node.js', () => {
 
   it('the action downloads Node.js once, and runs on it', () => {
     const env = enterOldRunner();
-    const [version] = /v\d+\.\d+\.\d+/.exec(readFileSync(`${root}/scripts/action-node.sh`, 'utf8'));
-    const name = `node-${version}-linux-x64`;
-    mkdirSync(`${name}/bin`, { recursive: true });
-    mkdirSync(`mirror/${version}`, { recursive: true });
-    writeFileSync(`${name}/bin/node`, `#!/bin/sh\nexec '${process.execPath}' "$@"`, {
-      mode: 0o755,
-    });
-    execFileSync('tar', ['-czf', `mirror/${version}/${name}.tar.gz`, name]);
+    writeMirror();
     const passed = { status: 0, stdout: expect.stringContaining('No errors') };
     expect(validate(env)).toMatchObject(passed);
     expect(validate({ ...env, NODEJS_ORG_MIRROR: pathToFileURL('absent').href })).toMatchObject(
       passed,
     );
   }, 60_000);
+
+  it('the action does not unpack an archive that has another checksum', () => {
+    const env = enterOldRunner();
+    // tar accepts this padding, so only the checksum detects it.
+    appendFileSync(writeMirror(), Buffer.alloc(512));
+    expect(validate(env)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('does not have the SHA-256'),
+    });
+    expect(existsSync('temp/frontdesk-node')).toBe(false);
+  });
 
   it('the action names the required version if the download fails', () => {
     expect(validate(enterOldRunner())).toMatchObject({
