@@ -150,6 +150,10 @@ export const readKubeconfig = async (path: string): Promise<Kubeconfig> =>
 /** Parses one file. As in kubectl, unknown fields and further YAML documents are ignored. */
 export function parseKubeconfig(bytes: Buffer, path: string): Kubeconfig {
   const value = readDocuments(bytes, path)[0]?.value ?? {};
+  if (isJsonObject(value) && Object.keys(value).some(isHiddenByBom))
+    throw new Error(
+      `${path}: a key starts with a byte order mark (BOM), so it would be ignored. To combine kubeconfigs, list them in KUBECONFIG instead of concatenating them`,
+    );
   // Safe because `decode` has checked every field of the type.
   const file = decode(value, fileType, '', path) as KubeconfigFile;
   if ((file.kind ?? 'Config') !== 'Config')
@@ -173,6 +177,13 @@ export function parseKubeconfig(bytes: Buffer, path: string): Kubeconfig {
     users: byName<'user', User>('user', file.users),
   };
 }
+
+/**
+ * kubectl takes such a key for an unknown field. Reading it could select another cluster than kubectl
+ * does, so it is an error unless the field has no effect.
+ */
+const isHiddenByBom = (key: string): boolean =>
+  key.startsWith('\ufeff') && !['apiVersion', 'kind', 'preferences'].includes(key.slice(1));
 
 /** Checks the types and resolves paths. Errors never quote a value, which could be a secret. */
 function decode(value: Json, type: FieldType, field: string, file: string): Json {

@@ -379,8 +379,16 @@ describe('readClientConfig', () => {
     ['users:', 'kind: Pod\nusers:', 'the kind of a kubeconfig is Config, not "Pod"'],
     ['user: a,', 'user: b,', 'user "b" was not found'],
     ['current-context: a', 'current-context: b', 'context "b" was not found'],
+    ['users:', '\ufeffusers:', 'a key starts with a byte order mark'],
+    ['users:', '\ufeffcurrent-context: b\nusers:', 'a key starts with a byte order mark'],
   ])('rejects a kubeconfig in which %j is %j', async (from, to, message) => {
     const path = await write({}, {}, (text) => text.replace(from, to));
     await expect(readClientConfig(path)).rejects.toThrow(`${path}: ${message}`);
+  });
+
+  it('reads concatenated files as kubectl does if their BOM hides only apiVersion', async () => {
+    const twice = (text) => `${text}\n\ufeffapiVersion: v1\n${text.replace('first', 'second')}`;
+    const { user } = await readClientConfig(await write({ token: 'first' }, {}, twice));
+    expect(user).toEqual({ token: 'second' });
   });
 });
