@@ -41,6 +41,7 @@ it('each flag that a page mentions exists', () => {
     'no-headers',
     'prune',
     'scale',
+    'scale',
     'short',
     'show-labels',
     'wine',
