@@ -41,7 +41,6 @@ it('each flag that a page mentions exists', () => {
     'no-headers',
     'prune',
     'scale',
-    'scale',
     'short',
     'show-labels',
     'wine',
