@@ -4,7 +4,7 @@
 // both hold the same data. Defragmentation also converts a database of an earlier format.
 import { join } from 'node:path';
 import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
-import { lmdbOpener, type LmdbFile } from './lmdb-file.js';
+import { lmdbOpener, type LmdbFile, type LmdbFileOptions } from './lmdb-file.js';
 import { syncPath } from '../../runtime/files/sync-path.js';
 import { ensureDirectory } from '../data-dir.js';
 import { checkBackendFile, clearUnfinishedFile, repairMetaPage } from './file-check.js';
@@ -20,7 +20,7 @@ import {
 } from './backend.js';
 import { currentFormat, type FormatVersion, type StorageFormat } from './storage-format.js';
 
-export interface LmdbOptions {
+export interface LmdbOptions extends Pick<LmdbFileOptions, 'onLostValue'> {
   /** Whether a commit waits for fsync. Defaults to true. */
   readonly waitsForDisk?: boolean;
   /** Whether this is a copy for reading, which may be deleted while open. Defaults to false. */
@@ -48,12 +48,12 @@ export async function openLmdbBackend(
   clearUnfinishedFile(path);
   const checksums = options.skipsCheck === true ? undefined : checkBackendFile(path);
   if (repairMetaPage(path)) options.onRepair?.(path);
-  const { waitsForDisk = true, isTemporary = false } = options;
+  const { waitsForDisk = true, isTemporary = false, onLostValue } = options;
   const damage: DamageRecord = {};
   const onDamage = (error: Error): void => {
     damage.first ??= error;
   };
-  const open = await lmdbOpener({ waitsForDisk, isTemporary, onDamage });
+  const open = await lmdbOpener({ waitsForDisk, isTemporary, onDamage, onLostValue });
   const file = open(path);
   try {
     await file.created();

@@ -40,6 +40,8 @@ export interface LmdbFileOptions {
   readonly isTemporary: boolean;
   /** Called with each BackendDamagedError before a read or a verification throws it. */
   readonly onDamage: (error: Error) => void;
+  /** If set, a damaged compressed record is read without its value, and is passed to this. */
+  readonly onLostValue?: ((record: Uint8Array) => void) | undefined;
 }
 
 /**
@@ -213,8 +215,12 @@ export class LmdbFile {
 
   #decompress(bucket: BucketName, stored: Uint8Array): Uint8Array {
     const value = decompressValue(bucket, stored);
-    if (value === 'damaged') throw this.#damaged('the checksum of a compressed value is wrong');
-    return value;
+    if (value !== 'damaged') return value;
+    const { onLostValue } = this.#options;
+    if (!onLostValue) throw this.#damaged('the checksum of a compressed value is wrong');
+    const outline = readOutline(stored).value;
+    onLostValue(outline);
+    return outline;
   }
 
   readonly #damaged = (reason: string): Error => {

@@ -9,6 +9,7 @@ import { BackupRejectedError } from './errors.js';
 import { checkBackendFile } from '../backend/file-check.js';
 import { openLmdbBackend } from '../backend/lmdb-backend.js';
 import type { Backend } from '../backend/backend.js';
+import { decodeKeyValue } from '../state/codec.js';
 
 interface CopyWarnings {
   /** Called if the file is damaged but can still be read. */
@@ -49,11 +50,24 @@ export async function copyOwnBackend(
       onRepair: () => {
         onDamage(`${database} has a damaged meta page: its last commit may be lost`);
       },
+      onLostValue: reportLostValues(onDamage),
     });
   } finally {
     remove();
     if (fs.existsSync(copy)) process.once('exit', remove);
   }
+}
+
+/** Reports each revision once, however often it is read. */
+function reportLostValues(warn: (message: string) => void): (record: Uint8Array) => void {
+  const reported = new Set<string>();
+  return (record) => {
+    const { key, modRevision } = decodeKeyValue(record);
+    const name = JSON.stringify(Buffer.from(key).toString());
+    const message = `the value of ${name} at revision ${modRevision} is damaged, and was replaced with an empty one`;
+    if (!reported.has(message)) warn(message);
+    reported.add(message);
+  };
 }
 
 export async function requireStopped(

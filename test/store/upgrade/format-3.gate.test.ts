@@ -3,9 +3,11 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { restoreBackup } from '../../../store/backup/restore.js';
+import { openBackup } from '../../../store/import-etcd/open-backup.js';
 import { until } from '../../support/until.js';
 import { changeText } from '../backend/change-file.js';
-import { put, TestNodes, valueOf } from '../member/test-nodes.js';
+import { bytes, put, TestNodes, valueOf } from '../member/test-nodes.js';
 import { forceRecover } from '../recovery/force-recover.js';
 import { hasCompressedValues, readFormat, rewriteAsFormat2 } from './format-2.js';
 
@@ -150,5 +152,54 @@ describe('compressed values', () => {
     expect(await valueOf(member, 'intact')).toHaveLength(60_000);
     await nodes.stop('a');
     await expect(nodes.start('a')).rejects.toThrow('the checksum of bucket "key" is wrong');
+  });
+});
+
+describe('with --skip-hash-check, a database with a damaged compressed value', () => {
+  const intact = 'other '.repeat(10_000);
+  let expectedWarnings;
+  beforeEach(async () => {
+    const [member] = await nodes.bootstrap('a');
+    const { revision } = await put(member, 'large', large);
+    await put(member, 'other', intact);
+    await nodes.stop('a');
+    changeText(databaseOf('a'), 'compressible', 'damaged');
+    expectedWarnings = [
+      expect.stringContaining('the checksum of bucket "key" is wrong'),
+      `the value of "large" at revision ${revision} is damaged, and was replaced with an empty one`,
+    ];
+  });
+
+  it('is restored with every other value', async () => {
+    await nodes.allocateUrls('b');
+    const { warnings } = await restoreBackup({
+      file: databaseOf('a'),
+      dataDir: dirOf('b'),
+      name: 'b',
+      initialCluster: [{ name: 'b', peerUrls: [nodes.urlOf('b')] }],
+      clusterToken: 'token',
+      skipHashCheck: true,
+      bumpRevision: 0,
+    });
+    expect(warnings).toEqual(expectedWarnings);
+    const member = await nodes.start('b');
+    expect(await valueOf(member, 'large')).toBe('');
+    expect(await valueOf(member, 'other')).toBe(intact);
+  });
+
+  it('is opened with every other value, and warns once', async () => {
+    const warnings = [];
+    const store = await openBackup({
+      path: dirOf('a'),
+      skipHashCheck: true,
+      onProgress: () => undefined,
+      onWarning: (message) => warnings.push(message),
+    });
+    for (let read = 0; read < 2; read++) {
+      const { kvs } = await store.range({ key: bytes('a'), end: bytes('z') });
+      expect(kvs.map(({ value }) => Buffer.from(value).toString())).toEqual(['', intact]);
+    }
+    await store.close();
+    expect(warnings).toEqual(expectedWarnings);
   });
 });
