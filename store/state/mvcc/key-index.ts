@@ -156,6 +156,13 @@ export function recordAt(entry: KeyEntry, revision: number): KeyRecord | undefin
   return entry.older[lastAtOrBefore(entry.older, revision)];
 }
 
+/** Returns the key's first record at or after `revision`, possibly a tombstone. */
+export function firstRecordFrom(entry: KeyEntry, revision: number): KeyRecord | undefined {
+  if (entry.main < revision) return undefined;
+  const older = entry.older ?? [];
+  return older[lastAtOrBefore(older, revision - 1) + 1] ?? entry;
+}
+
 function lastAtOrBefore(records: readonly KeyRecord[], revision: number): number {
   let low = 0;
   let high = records.length;

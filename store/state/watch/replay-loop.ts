@@ -7,8 +7,12 @@
 //
 // A client that resumes many watches creates one per round trip, so it would need as many full
 // pages. Pages therefore start small after each new watcher, and grow while no other arrives.
+//
+// A watcher of one key skips the revisions between that key's changes, which the index knows. It
+// needs at most one page for each of those changes, however long the history is.
 import { setImmediate } from 'node:timers';
 import { StoreError } from '../../errors.js';
+import { firstRecordFrom } from '../mvcc/key-index.js';
 import type { WorkMeter } from '../work-meter.js';
 import { comparePositions, HistoryPage, type HistorySource } from './history-page.js';
 import type { PrevKvCache } from './prev-kv-cache.js';
@@ -62,6 +66,7 @@ export class ReplayLoop {
     const isNew = !this.#watchers.has(watcher) && watcher.reported < watcher.startRevision;
     this.#watchers.add(watcher);
     this.#schedule();
+    this.#skipToNextChange(watcher);
     this.#settle(watcher);
     if (this.#isBehind(watcher) && this.#workOfAdds < this.#state.keyspace.sliceBudget)
       this.#serveAtOnce(watcher);
@@ -159,6 +164,7 @@ export class ReplayLoop {
     meter.work += searchWork;
     if (!this.#watchers.delete(watcher)) return;
     if (watcher.hasCapacity) this.#watchers.add(watcher);
+    this.#skipToNextChange(watcher);
     this.#settle(watcher);
   }
 
@@ -173,6 +179,18 @@ export class ReplayLoop {
       meter.work += offerWork + previous.takeWork();
     }
     watcher.advanceTo(page.end);
+  }
+
+  /** Moves a watcher of one key to that key's next change, or to the end of the history. */
+  #skipToNextChange(watcher: Watcher): void {
+    const { keyspace, compaction } = this.#state;
+    const from = watcher.position.revision;
+    // The index may have lost the changes below the compaction, so such a watcher must fail.
+    if (!watcher.isSingleKey || from < compaction.revision) return;
+    const entry = keyspace.index.get(watcher.range.start);
+    const next = entry && firstRecordFrom(entry, from);
+    const revision = next?.main ?? keyspace.revision + 1;
+    if (revision > from) watcher.advanceTo({ revision, sub: 0 });
   }
 
   /** Ends a watcher whose next revision was compacted, and hands over one that has caught up. */

@@ -5,7 +5,7 @@ import { memoryBackend } from '../../../../store/backend/backend.js';
 import { StoreError } from '../../../../store/errors.js';
 import type { WatchBatch, WatchEvent } from '../../../../store/kv.js';
 import type { StateMachine } from '../../../../store/state/state-machine.js';
-import { deleteOp, putOp, range, text } from '../../../contracts/operations.js';
+import { bytes, deleteOp, putOp, range, text } from '../../../contracts/operations.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { apply, command, finishCompaction, openMachine } from '../machines.js';
 
@@ -14,23 +14,32 @@ interface Written {
   readonly changes: readonly { readonly type: WatchEvent['type']; readonly key: string }[];
 }
 
+interface Selection {
+  readonly key: string;
+  readonly isPrefix: boolean;
+}
+
+const isSelected = (selection: Selection, key: string): boolean =>
+  selection.isPrefix ? key.startsWith(selection.key) : key === selection.key;
+
 const nextIteration = () => new Promise(setImmediate);
 
 class Consumer {
   readonly received: Written[] = [];
   /** The revision of the compaction that ended the watch. */
   compactRevision: number | undefined;
-  readonly #prefix: string;
+  readonly #selection: Selection;
   readonly #startRevision: number;
   readonly #watch: ReturnType<StateMachine['watch']>;
   readonly #polls: boolean;
   #isPulling = false;
 
-  constructor(machine: StateMachine, prefix: string, startRevision: number, polls: boolean) {
-    this.#prefix = prefix;
+  constructor(machine: StateMachine, selection: Selection, startRevision: number, polls: boolean) {
+    this.#selection = selection;
     this.#startRevision = startRevision;
     this.#polls = polls;
-    this.#watch = machine.watch({ ...range(prefix), startRevision }, new AbortController().signal);
+    const keys = selection.isPrefix ? range(selection.key) : { key: bytes(selection.key) };
+    this.#watch = machine.watch({ ...keys, startRevision }, new AbortController().signal);
   }
 
   get isDone(): boolean {
@@ -54,7 +63,7 @@ class Consumer {
     const expected = history
       .map(({ revision, changes }) => ({
         revision,
-        changes: changes.filter(({ key }) => key.startsWith(this.#prefix)),
+        changes: changes.filter(({ key }) => isSelected(this.#selection, key)),
       }))
       .filter(({ revision, changes }) => revision >= this.#startRevision && changes.length > 0);
     const { received, compactRevision } = this;
@@ -73,12 +82,13 @@ class Consumer {
 }
 
 const key = fc.constantFrom('a', 'ab', 'b', 'c');
+const selection = fc.record({ key, isPrefix: fc.boolean() });
 const revisionsAgo = fc.integer({ min: -2, max: 12 });
 const change = fc.record({ type: fc.constantFrom('put', 'delete'), key });
 const txn = fc.uniqueArray(change, { minLength: 1, selector: (each) => each.key });
 const action = fc.oneof(
   { weight: 10, arbitrary: fc.record({ txn }) },
-  { weight: 3, arbitrary: fc.record({ prefix: key, revisionsAgo, polls: fc.boolean() }) },
+  { weight: 5, arbitrary: fc.record({ selection, revisionsAgo, polls: fc.boolean() }) },
   { weight: 8, arbitrary: fc.record({ read: fc.nat() }) },
   { weight: 2, arbitrary: fc.record({ keptRevisions: fc.nat(12) }) },
   { weight: 5, arbitrary: fc.constantFrom('flush', 'wait', 'finishCompaction') },
@@ -115,9 +125,9 @@ async function checkHistory(sliceBudget: number, actions: readonly Action[]): Pr
     else if ('read' in step) void consumers[step.read % consumers.length]?.read();
     else if ('keptRevisions' in step)
       apply(machine, { type: 'compact', revision: revisionBefore(step.keptRevisions) });
-    else if ('prefix' in step) {
+    else if ('selection' in step) {
       const startRevision = revisionBefore(step.revisionsAgo);
-      consumers.push(new Consumer(machine, step.prefix, startRevision, step.polls));
+      consumers.push(new Consumer(machine, step.selection, startRevision, step.polls));
     } else history.push(write(machine, existing, step.txn));
   }
   do {

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { memoryBackend, type Backend } from '../../../../store/backend/backend.js';
 import type { WatchQuery } from '../../../../store/kv.js';
 import type { StateMachineOptions } from '../../../../store/state/state-machine.js';
-import { all, putOp, range, text } from '../../../contracts/operations.js';
+import { all, bytes, deleteOp, putOp, range, text } from '../../../contracts/operations.js';
 import { apply, command, openMachine, recordCommits } from '../machines.js';
 
 const historyLength = 2_000;
@@ -119,5 +119,34 @@ describe('a watcher that replays history', () => {
     apply(machine, { type: 'compact', revision: 500 });
     await expect(overtaken).rejects.toMatchObject({ code: 'compacted', compactRevision: 500 });
     expect(await ahead).toEqual(['last/0/']);
+  });
+});
+
+describe('a watcher of one key that replays history', () => {
+  it("reads only the pages with its key's changes", async () => {
+    const { machine, reads, watch } = await openRestarted();
+    apply(machine, command(deleteOp('last/0/')));
+    const watcher = watch({ key: bytes('last/0/'), prevKv: true });
+    const batches = [(await watcher.next()).value, (await watcher.next()).value];
+    expect(batches).toMatchObject([
+      { revision: historyLength - 198, events: [{ type: 'put' }] },
+      { revision: machine.revision, events: [{ type: 'delete', prevKv: { version: 1 } }] },
+    ]);
+    expect(reads.count).toBeLessThanOrEqual(105);
+  });
+
+  it('catches up without a read if its key has no changes', async () => {
+    const { machine, reads, watch } = await openRestarted();
+    const watcher = watch({ key: bytes('none') });
+    expect(watcher.take()).toBeUndefined();
+    expect(watcher.takenRevision).toBe(machine.revision);
+    expect(reads.count).toBe(0);
+  });
+
+  it('fails if it starts before a compaction, even if its key has no changes', async () => {
+    const { machine, watch } = await openRestarted();
+    apply(machine, { type: 'compact', revision: 500 });
+    const pull = watch({ key: bytes('none') }, 499).next();
+    await expect(pull).rejects.toMatchObject({ code: 'compacted', compactRevision: 500 });
   });
 });
