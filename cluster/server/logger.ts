@@ -76,6 +76,7 @@ export const logMessages = {
   'repaired the database: check the disk': 'warn',
   '--join has no effect: this server is a cluster of its own': 'warn',
   'failed to defragment': 'error',
+  'converted the data directory to a format that earlier releases refuse': 'warn',
   'this member cannot serve': 'error',
   'this member can serve again': 'info',
   'another member has different settings': 'warn',

@@ -1,6 +1,7 @@
 // One member's replicated state machine: the WAL, backend, Raft core and transport combined. It is
 // the whole API of this directory for store/member and the simulation. Clock, randomness, disk and
 // network are injected through ReplicaDeps. Create one with openReplica().
+import type { FormatVersion } from '../backend/storage-format.js';
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
 import type { Command, CommandResult } from '../state/command.js';
@@ -146,6 +147,10 @@ export class Replica {
 
   get term(): number {
     return this.#components.raft.term;
+  }
+
+  get formatVersion(): FormatVersion {
+    return this.#components.log.formatVersion;
   }
 
   get commitIndex(): number {

@@ -72,9 +72,10 @@ export class Maintenance implements NodeMaintenance {
   }
 
   async defragment(caller?: Caller): Promise<void> {
-    const { machine, options } = this.#deps;
+    const { machine, replica, options } = this.#deps;
     rejectIfLearner(this.#deps);
     machine.auth.checkAdmin(caller);
+    const { formatVersion } = replica;
     try {
       await machine.defragment();
       this.#deps.options.trace?.mark?.('maintained', { task: 'defragment' });
@@ -82,6 +83,12 @@ export class Maintenance implements NodeMaintenance {
       if (!(error instanceof StoreError))
         options.onNotice?.('failed to defragment', { error: errorMessage(error) });
       throw error;
+    } finally {
+      if (replica.formatVersion !== formatVersion)
+        options.onNotice?.(
+          'converted the data directory to a format that earlier releases refuse',
+          { format: String(replica.formatVersion) },
+        );
     }
   }
 

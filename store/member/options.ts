@@ -19,6 +19,7 @@ type MemberNotice =
   | 'NOSPACE alarm has ended'
   | 'slow fdatasync'
   | 'failed to defragment'
+  | 'converted the data directory to a format that earlier releases refuse'
   | 'discarded a torn or damaged last frame of the write-ahead log'
   | 'repaired a damaged meta page of the database'
   | 'rebuilding the database from the write-ahead log'

@@ -84,6 +84,17 @@ describe('a member of format 2 beside two of format 3', () => {
     await expectSameData(await nodes.start('c'));
   });
 
+  it('logs the defragmentation that converts it, and no later one', async () => {
+    await nodes.stop('c');
+    const notices = [];
+    c = await nodes.start('c', { onNotice: (...notice) => notices.push(notice) });
+    await c.maintenance.defragment();
+    await c.maintenance.defragment();
+    expect(notices.filter(([message]) => message.startsWith('converted'))).toEqual([
+      ['converted the data directory to a format that earlier releases refuse', { format: '3' }],
+    ]);
+  });
+
   it('keeps its format if the defragmentation fails', async () => {
     await c.maintenance.flush();
     changeText(databaseOf('c'), 'compressible compressible', 'damaged');
