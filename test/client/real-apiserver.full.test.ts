@@ -55,7 +55,7 @@ describeWithRealCluster('against kube-apiserver', () => {
     // The first four chunks are the handshakes of TLS and HTTP/2.
     const [early, late] = [fc.nat(4), fc.integer({ min: 5, max: 12 })];
     for (const fault of relayFaults) {
-      const moments = (await fc.sample(fc.tuple(early, late), 1))[0];
+      const [moments] = await fc.sample(fc.tuple(early, late), { numRuns: 1 });
       const plans = moments.map((afterChunks) => ({ fault, afterChunks }));
       relay.planFault = () => plans.shift();
       relay.breakAll(fault);

@@ -16,7 +16,7 @@ function dropMembers(value, keeps, depth = 0) {
   );
 }
 
-const choices = await fc.sample(fc.nat(2), { numRuns: 997, unbiased: true });
+const choices = await fc.sample(fc.nat(2), { numRuns: 997, plugins: [fc.unbiased()] });
 
 // A converted resource is always decoded, which adds its zero values.
 const resources = builtInResources(kinds).filter(({ storage }) => storage.conversion === undefined);

@@ -243,5 +243,5 @@ export function checkPreviews(cli, type, histories) {
     }
   });
   const numRuns = Number(process.env.PREVIEW_HISTORIES ?? histories);
-  return fc.assert(property, { numRuns, endOnFailure: true, includeErrorInReport: true });
+  return fc.assert(property, { numRuns, endOnFailure: true });
 }

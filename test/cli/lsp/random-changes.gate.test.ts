@@ -185,7 +185,11 @@ it('the editor agrees with validate after edits, checkouts, renames and new sett
   const user = new User(editor);
   const seed = Number(process.env.PROPERTY_SEED ?? 1);
   let [history, count] = [`seed ${seed}`, 0];
-  for (const [order, choices] of await fc.sample(round, { seed, numRuns: 3, unbiased: true }))
+  for (const [order, choices] of await fc.sample(round, {
+    seed,
+    numRuns: 3,
+    plugins: [fc.unbiased()],
+  }))
     for (const [index, action] of order.entries()) {
       const { mistake, ...rest } = choices[index];
       const [original, ...texts] = mistake;

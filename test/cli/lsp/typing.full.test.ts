@@ -56,7 +56,7 @@ async function type(sessionCount) {
   for (const [manifest, steps] of await fc.sample(sessions, {
     seed,
     numRuns: sessionCount,
-    unbiased: true,
+    plugins: [fc.unbiased()],
   })) {
     writeFileSync('a.yaml', manifest);
     editor.open('a.yaml');

@@ -108,7 +108,7 @@ it('after random faults, the cache equals a list and the replay of its events', 
     maxLength: 30,
   });
 
-  for (const sequence of await fc.sample(round, 20)) {
+  for (const sequence of await fc.sample(round, { numRuns: 20 })) {
     for (const [name, target] of sequence) await steps[name](target);
     for (const stall of stalls.splice(0)) stall.remove();
     const { resourceVersion } = (await write('last', true)).metadata;

@@ -26,7 +26,11 @@ export async function randomCases({
   stepsOf,
   ...rest
 }) {
-  const samples = await fc.sample(fc.record(fields), { seed, numRuns: count, unbiased: true });
+  const samples = await fc.sample(fc.record(fields), {
+    seed,
+    numRuns: count,
+    plugins: [fc.unbiased()],
+  });
   const cases = new Map([...examples, ...samples].map((each, at) => [`${namespace}${at}`, each]));
   const plans = [...cases].map(([id, values]) => stepsOf(values, id));
   const stepAt = (index) => (context) =>

@@ -32,7 +32,7 @@ describe('the keyspace', () => {
       const open = () => new LocalStore(openMachine(backend, options), new SteppedClock());
       let store = open();
       for (const [at, each] of (
-        await fc.sample(step, { seed, numRuns: 150, unbiased: true })
+        await fc.sample(step, { seed, numRuns: 150, plugins: [fc.unbiased()] })
       ).entries()) {
         expect(await runStep(store, each)).toEqual(await runStep(model, each));
         if (at % 40 !== 39) continue;
