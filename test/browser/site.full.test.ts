@@ -147,6 +147,10 @@ describeWithBrowser('the website', (executablePath) => {
       ['Is it fit for production?', 'verification.html#is-it-ready-for-production'],
       ['What is the maximum size of a value?', 'limits.html#requests-and-objects'],
       ['Does it work behind a corporate proxy?', 'apply-manifests.html#work-behind-a-proxy'],
+      ['etcdserver: request timed out', 'troubleshoot.html#the-store-is-slow-or-stalled'],
+      ['db size keeps increasing', 'troubleshoot.html#the-database-file-does-not-shrink'],
+      ['no space left on device', 'troubleshoot.html#the-disk-is-full'],
+      ['corrupted WAL', 'back-up-and-restore.html#recover-from-a-damaged-file'],
     ])('answers "%s" with %s first', async (query, section) => {
       await ui.page.locator('#localsearch-input').fill(query);
       const first = ui.page.locator('a.result').first();
@@ -187,7 +191,9 @@ describeWithBrowser('the website', (executablePath) => {
       await ui.page.getByRole('button', { name: 'Search' }).click();
       await ui.page.locator('#localsearch-input').fill(query);
       const results = ui.page.locator('a.result');
-      await results.first().locator('mark', { hasText: query }).first().waitFor();
+      // The search highlights the stem of a word, such as "restor".
+      const stem = query.replace(/e$/, '');
+      await results.first().locator('mark', { hasText: stem }).first().waitFor();
       const paths = await results.evaluateAll((links: HTMLAnchorElement[]) =>
         links.map(({ pathname }) => pathname),
       );

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import {
   allPages,
@@ -55,6 +55,15 @@ it('each alert links to an existing section of the manual', () => {
   const links = alerts.map((alert) => /runbook_url: (\S+#\S+)/.exec(alert)![1]!);
   expect(links).toContain('docs/guides/troubleshoot.md#the-store-is-full');
   expect(links.filter((link) => isBroken('README.md', link))).toEqual([]);
+});
+
+it('each section that has search keywords exists', () => {
+  const sections = allPages.flatMap((page) =>
+    anchorsOf(page).map((anchor) => `${basename(page, '.md')}.html#${anchor}`),
+  );
+  const named = readPage('site/.vitepress/keywords.ts').match(/[\w-]+\.html#[\w-]+/g) ?? [];
+  expect(named).toContain('troubleshoot.html#the-store-is-full');
+  expect(named.filter((section) => !sections.includes(section))).toEqual([]);
 });
 
 it('each page and section that a message or a comment names exists', () => {
