@@ -7,18 +7,36 @@ import { createRequire } from 'node:module';
 import type * as Re2js from 're2js';
 import { patternSize, maxPatternSize } from './pattern-size.js';
 
-// A string that limits how many characters may be read. Finding all matches of `.*b|a` in a string
-// of a's rescans to the end for each match, so 100,000 characters would take minutes.
 class ReadLimitError extends Error {}
 
-/** A subclass of String would make V8 slow down the string methods of the whole process. */
-function limitReads(text: string, maxReads: number): object {
+/** The part of re2js' engine through which every search passes. */
+interface Engine {
+  executeEngine: (input: { charSequence: object }, ...rest: unknown[]) => unknown;
+}
+
+/**
+ * Limits how many characters of `text` the searcher may read, until the returned function is
+ * called. Finding all matches of `.*b|a` in a string of a's rescans to the end for each match, so
+ * 100,000 characters would take minutes.
+ */
+function limitReads(searcher: Re2js.RE2JS, text: string, maxReads: number): () => void {
   let remainingReads = maxReads;
   const charCodeAt = (index: number): number => {
     if (--remainingReads < 0) throw new ReadLimitError();
     return text.charCodeAt(index);
   };
-  return Object.assign(new String(text), { charCodeAt });
+  // A subclass of String would make V8 slow down the string methods of the whole process.
+  const countedText = Object.assign(new String(text), { charCodeAt });
+  // re2js unwraps a String object that is passed to it, so the text is replaced further inside.
+  const engine: Engine = searcher.re2();
+  const { executeEngine } = engine;
+  engine.executeEngine = (input, ...rest) => {
+    input.charSequence = countedText;
+    return executeEngine.call(engine, input, ...rest);
+  };
+  return () => {
+    engine.executeEngine = executeEngine;
+  };
 }
 
 export class PatternError extends Error {}
@@ -139,11 +157,9 @@ export class GoPattern {
     const isWorstCaseAffordable =
       limit === 1 || text.length ** 2 * this.#programBytes <= maxSearchCost;
     const readLimit = Math.min(maxReads, maxSearchCost / this.#programBytes);
-    const input = isWorstCaseAffordable
-      ? text
-      : // Safe because re2js also accepts String objects.
-        (limitReads(text, readLimit) as unknown as string);
-    const matcher = (this.#searcher ??= RE2JS.compile(this.#text)).matcher(input);
+    const searcher = (this.#searcher ??= RE2JS.compile(this.#text));
+    const removeLimit = isWorstCaseAffordable ? undefined : limitReads(searcher, text, readLimit);
+    const matcher = searcher.matcher(text);
     const matches: string[] = [];
     try {
       while (matches.length < limit && matcher.find()) {
@@ -153,6 +169,8 @@ export class GoPattern {
     } catch (error) {
       if (error instanceof ReadLimitError) return undefined;
       throw error;
+    } finally {
+      removeLimit?.();
     }
     return matches;
   }
