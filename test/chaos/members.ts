@@ -155,7 +155,11 @@ export class Members {
     });
     child.once('close', () => {
       if (this.#running[member] === child) this.#running[member] = undefined;
-      if (!this.#ending.delete(child)) this.#onDeath(member, this.logOf(member));
+      if (this.#ending.delete(child)) return;
+      // As in etcd, an empty member exits if no peer answers, and a supervisor starts it again.
+      const lastLine = this.logOf(member).trimEnd().split('\n').at(-1) ?? '';
+      if (lastLine.includes('cannot fetch the members of the cluster')) this.launch(member);
+      else this.#onDeath(member, this.logOf(member));
     });
   }
 
