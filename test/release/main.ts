@@ -34,14 +34,33 @@ function extractRelease(directory) {
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
 }
 
+function replaceInFile(directory, file, before, after) {
+  const path = join(directory, file);
+  const text = readFileSync(path, 'utf8');
+  assert(text.includes(before), `the release's ${file} does not have "${before}"`);
+  writeFileSync(path, text.split(before).join(after));
+}
+
+/** These files only support the release's tests, so a user has nothing to change. */
+function adaptTestSupport(directory) {
+  // Today's fast-check has no default export.
+  replaceInFile(directory, 'test/support/jest/native-runner.mjs', 'import fc ', 'import * as fc ');
+  // The database compresses values, so a repeated letter would not fill a disk.
+  const noise =
+    "(await import('node:crypto')).randomBytes(Math.ceil(process.argv[3] * 0.75)).toString('base64')";
+  replaceInFile(
+    directory,
+    'test/docs/runaway-client.ts',
+    "'x'.repeat(Number(process.argv[3]))",
+    noise,
+  );
+}
+
 function applyUpgradeSteps(directory) {
   const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').replaceAll(/\s+/g, ' ');
   for (const { entry, file, before, after } of upgradeSteps) {
     assert(changelog.includes(entry), `CHANGELOG.md does not have "${entry}"`);
-    const path = join(directory, file);
-    const text = readFileSync(path, 'utf8');
-    assert(text.includes(before), `the release's ${file} does not have "${before}"`);
-    writeFileSync(path, text.split(before).join(after));
+    replaceInFile(directory, file, before, after);
     console.log(`Upgrade step in ${file}: ${entry}`);
   }
 }
@@ -101,6 +120,7 @@ hidePrograms();
 const directory = realpathSync(mkdtempSync(join(tmpdir(), 'frontdesk-release-')));
 try {
   extractRelease(directory);
+  adaptTestSupport(directory);
   applyUpgradeSteps(directory);
   await transpileTests(directory);
   installCurrentPackage(directory);
