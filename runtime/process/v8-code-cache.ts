@@ -87,6 +87,7 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   const cache = cachePath === undefined ? undefined : readCache(cachePath, checksum, file);
   const script = new Script(source, { filename: file, cachedData: cache?.data });
   const flagsAtStart = fingerprintV8Flags();
+  const hasLostStartupCode = watchForDiscardedCode();
   // Safe because `source` evaluates to the wrapper function.
   const run = script.runInThisContext() as (...args: readonly unknown[]) => void;
   const module = { exports: {} };
@@ -102,9 +103,9 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
     if (!fingerprintV8Flags().equals(flagsAtStart)) return;
     const current = script.createCachedData();
     // V8 discards the code of functions that have not run for a while, such as those of startup.
-    // Smaller data has lost such code, and must not replace the cache. The threshold still doubles,
-    // or every later run like this one would create the data again.
-    const hasLostCode = current.length < savedBytes;
+    // Data without that code would slow down every later start, so it must not become the cache.
+    // The threshold still doubles, or every later run like this one would create the data again.
+    const hasLostCode = current.length < savedBytes || hasLostStartupCode();
     const data = hasLostCode ? readCache(cachePath, checksum, file)?.data : current;
     if (data === undefined) return;
     savedBytes = data.length;
@@ -126,6 +127,16 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
  * `cachedDataVersionTag` would delay the start.
  */
 const fingerprintV8Flags = (): Buffer => new Script('').createCachedData().subarray(0, 16);
+
+/**
+ * Returns a function that tells whether V8 has discarded code that last ran at the time of this
+ * call. It watches a tiny script, which ages as that code does.
+ */
+function watchForDiscardedCode(): () => boolean {
+  const script = new Script('0');
+  const bytesAtStart = script.createCachedData().length;
+  return () => script.createCachedData().length < bytesAtStart;
+}
 
 /** Returns the CPU time of this process since `start`, or since it began. */
 export function cpuMsSince(start?: NodeJS.CpuUsage): number {

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -104,6 +105,20 @@ it('keeps the cache and records the work of a run whose code V8 has discarded', 
   // One long run must not keep all shorter ones from extending the cache.
   expect(runAndExtend('gc()', 60_000)).toBe('created\n');
   expect(runAndExtend('exports.sum(1, 2)', 5000)).toBe('created\n');
+});
+
+it('saves no first cache after V8 has discarded the code of the start', () => {
+  const module = new URL('../../../runtime/process/v8-code-cache.js', import.meta.url).href;
+  const savesAfter = (collections: number): boolean => {
+    const run = `const { runScript } = await import(process.argv[1]);
+      const { saveCache } = runScript(...process.argv.slice(2));
+      for (let count = 0; count < ${collections}; count++) gc();
+      saveCache();`;
+    const flags = ['--expose-gc', '--stress-flush-code', '--input-type=module'];
+    execFileSync(process.execPath, [...flags, '-e', run, module, script, cachePath]);
+    return existsSync(cachePath);
+  };
+  expect([1, 0].map(savesAfter)).toEqual([false, true]);
 });
 
 it('recompiles a changed script of the same length', async () => {
