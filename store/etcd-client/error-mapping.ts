@@ -71,7 +71,9 @@ export function classifyFailure({ code, details }: CallStatus): Failure {
 
 /** Looks up the error code for a gRPC status message or a watch's cancel reason. */
 export function errorCodeFromMessage(text: string): StoreErrorCode | undefined {
-  const known = codesByMessage.get(text);
+  // etcd 3.4 answers a denied Snapshot call with the message of its auth package.
+  const known =
+    codesByMessage.get(text) ?? codesByMessage.get(text.replace(/^auth:/, 'etcdserver:'));
   if (known !== undefined) return known;
   // A cancel reason contains a status formatted by Go. Timeout messages can have a suffix.
   const description = /desc = (.*)$/s.exec(text)?.[1];

@@ -145,7 +145,7 @@ describeWithEtcd('migration between etcd and frontdesk', () => {
     for (const user of [[], ['--user=root:wrong']]) {
       const denied = await save(...user);
       expect(denied.code).toBe(1);
-      expect(denied.stderr).toMatch(/^frontdesk: etcdserver: /);
+      expect(denied.stderr).toMatch(/^frontdesk: etcdserver: (user name|authentication failed)/);
       expect(existsSync(guarded)).toBe(false);
     }
     await ok(save('--user=root', '--password=secret'));
