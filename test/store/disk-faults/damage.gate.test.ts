@@ -65,13 +65,14 @@ itNeeding('a clone with all commits', hasHistory(lastReleaseWithoutChecksums))(
     ];
     const store = await createStore();
     const workload = new Workload();
-    for (const command of [frontdesk('etcd'), old, frontdesk('etcd')]) {
+    for (const command of [old, frontdesk('etcd'), old, frontdesk('etcd')]) {
       store.command = command;
       await store.start('data');
       expect(await workload.countStoredSteps(store)).toBe(workload.steps);
       for (let i = 0; i < 30; i++) await workload.step(store, 200 * (i + 1));
       await store.call('kv/compaction', { revision: workload.revision, physical: true });
-      await store.call('maintenance/defragment');
+      // This build's defragmentation would convert the directory to a format that 0.8.0 refuses.
+      if (command === old) await store.call('maintenance/defragment');
       await store.backUp('backup.db');
       await store.stop();
     }

@@ -50,7 +50,9 @@ export class LearnProcess {
       command,
       '[ "$before" = "$rv $uid $owner $url $KUBECONFIG" ] || declare -p rv uid owner url KUBECONFIG > ~/variables 2> /dev/null',
     ];
-    const PATH = `${dirname(await findProgram('kubectl'))}${delimiter}${process.env['PATH']}`;
+    // kubectl's directory may also have another version of Node.js.
+    const directories = [process.execPath, await findProgram('kubectl')].map(dirname);
+    const PATH = [...directories, process.env['PATH']].join(delimiter);
     const env = { ...process.env, HOME: this.#home, PATH };
     const shell = spawn('bash', ['-s'], { cwd: this.workDir, env, detached: true });
     this.#shells.add(shell);
