@@ -16,6 +16,10 @@ export async function startBalancer(hub, machines) {
   fs.copyFileSync(a.pathOf('pki/ca.crt'), join(hub.directory, 'ca.crt'));
   const balancer = hub.spawn('haproxy', '-db', '-f', 'haproxy.cfg');
   await until(() => hub.shell('ss -ltn').includes(':6443'));
+  // Until its first check fails, HAProxy uses a member whose CA the clients do not trust.
+  const caOf = (machine) => fs.readFileSync(machine.pathOf('pki/ca.crt'), 'utf8');
+  if (machines.some((machine) => caOf(machine) !== caOf(a)))
+    await until(() => balancer.output.includes('is DOWN'));
   return balancer;
 }
 

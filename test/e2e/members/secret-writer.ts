@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { Agent, request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { sleep, systemClock } from '../../../runtime/time/clock.js';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const [url, pki, password] = process.argv.slice(2);
 const [ca, cert, key] = ['ca.crt', 'admin.crt', 'admin.key'].map((name) =>
@@ -38,7 +38,7 @@ async function write() {
       (error) => failures.push(String(error)),
     );
     process.stdout.write('.');
-    await sleep(systemClock, 100);
+    await sleep(100);
   }
   agent.destroy();
 }
