@@ -18,6 +18,7 @@ const memberIs =
     describeMember(cluster) === needed ? [] : [`\`member-3\` is ${describeMember(cluster)}.`];
 
 const isKilled = condition((cluster) => cluster.stateOf('member-3') === 'down', '`member-3` runs.');
+const runs = condition((cluster) => cluster.stateOf('member-3') !== 'down', '`member-3` is down.');
 
 export const replaceAMember: Lesson = {
   title: 'Replace a member',
@@ -41,7 +42,7 @@ export const replaceAMember: Lesson = {
       instruction:
         'Kill the member, and assume that its disk is gone. The pause allows for an election, during which a change of the list would time out.',
       command: 'frontdesk learn kill member-3 && sleep 4',
-      result: [reached(isKilled)],
+      result: [reached(isKilled, memberIs('a started voter'))],
       explanation:
         'It is still listed as a voter, a member that votes in elections and counts toward commits. A quorum is a majority of the listed voters, whether they run or not.',
     },
@@ -89,7 +90,7 @@ export const replaceAMember: Lesson = {
     {
       instruction: 'Write while it is a learner.',
       command: 'kubectl create configmap two-voters',
-      requires: [memberIs('a started learner'), isAbsent('configmaps/two-voters')],
+      requires: [memberIs('a started learner'), runs, isAbsent('configmaps/two-voters')],
       result: [created('configmaps/two-voters')],
       explanation:
         'A learner gets the entry too, but its acknowledgment does not count. Until it is promoted, a commit needs both voters.',
@@ -98,7 +99,7 @@ export const replaceAMember: Lesson = {
       instruction:
         'Promote it to a voter. The leader refuses that until the learner has caught up.',
       command: `etcdctl member promote ${findId}`,
-      requires: [memberIs('a started learner')],
+      requires: [memberIs('a started learner'), runs],
       result: [reached(memberIs('a started voter'))],
       explanation: 'A quorum is two of three, so the cluster tolerates a failure again.',
     },

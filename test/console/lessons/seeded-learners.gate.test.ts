@@ -83,6 +83,24 @@ it.each([
     ],
   },
   {
+    title: 'a member that stops because it was removed is not called a listed voter',
+    number: 18,
+    commands: [1, 4, 'sleep 4'],
+    explained: [1],
+    differences: ['The cluster has a removed member, but this step needs a healthy cluster.'],
+  },
+  {
+    title: 'the promotion of a killed learner is not said to restore the tolerance',
+    number: 18,
+    commands: [1, 2, 3, 4, 5, 6, 'sleep 2', 7, 2, 8],
+    explained: [1, 2, 3, 4, 5, 6, 7],
+    differences: [
+      'The cluster has a killed member, but this step needs a new member.',
+      '`member-3` is a started voter.',
+      '`member-3` is down.',
+    ],
+  },
+  {
     title: 'a restore with etcdutl counts',
     number: 13,
     commands: [1, 2, 3, 'etcdutl snapshot restore backup.db --data-dir restored'],
