@@ -25,8 +25,7 @@ import type { Run } from './prepare-run.js';
 import { realPathOf } from './survey.js';
 import type { Diagnostic, NotRenderedSource, ValidateReport } from './types.js';
 import {
-  describeEmpty,
-  findEmptyPaths,
+  describeUncheckedPaths,
   listPartlyCheckedFiles,
   withNotBuiltFindings,
 } from './unchecked-parts.js';
@@ -42,6 +41,8 @@ export interface RunResult {
   readonly baselineUpdate: BaselineUpdate | undefined;
   /** The findings behind the report's diagnostics. */
   readonly findings: readonly Finding[];
+  /** The files with an object that the user has left out, as with --skip. */
+  readonly leftOutFiles: readonly string[];
   /**
    * The findings whose match with a baseline entry is uncertain. For example, an entry names
    * `a.yaml`, but its finding is now in `b.yaml`. The entry applies if the file was renamed, but
@@ -81,6 +82,7 @@ export function createReport(
     report: hideSecrets(report, inputs.secrets),
     baselineUpdate: baseline?.planUpdate(),
     findings: decisions.reported,
+    leftOutFiles: [...results].filter(([, it]) => it.leftOutObjects > 0).map(([{ name }]) => name),
     tentativeMatches: baseline?.listTentativeMatches() ?? [],
   };
 }
@@ -159,7 +161,7 @@ function listRunErrors(
   return [
     ...inputs.errors,
     ...checked.errors,
-    ...findEmptyPaths(inputs, checked.results).map((it) => describeEmpty(it, notRendered)),
+    ...describeUncheckedPaths(inputs, checked.results, notRendered),
     ...describeMissingPrograms(missingPrograms),
     ...(namesDirectory(run) ? describeUnusedValues(inputs, run) : []),
   ];

@@ -105,7 +105,8 @@ export async function runValidate(
     );
   }
   const reports = results.map(({ report }) => report);
-  const merged = mergeReports(reports, searches);
+  const leftOutFiles = results.flatMap((it) => it.leftOutFiles);
+  const merged = mergeReports(reports, searches, leftOutFiles);
   return saveBaselines(withExcluded(merged, excludedFiles), results, given);
 }
 

@@ -94,14 +94,16 @@ const findSettingsAround = (directory: string, named: string | undefined): strin
 export function mergeReports(
   reports: readonly ValidateReport[],
   searches: readonly PathSearch[],
+  leftOutFiles: readonly string[],
 ): ValidateReport {
   const uncheckedFiles = reports.flatMap((it) => it.uncheckedFiles ?? []);
   const files = new Set(reports.flatMap((it) => it.files));
+  const excused = new Set([...uncheckedFiles.map(({ file }) => file), ...leftOutFiles]);
   // A named directory without content is an error. A kustomization counts as content, because all
-  // its objects may be in a base elsewhere. An unchecked file counts too, such as a preprocessed
-  // one.
+  // its objects may be in a base elsewhere. So does a file that the user has marked as
+  // preprocessed, or whose objects the user has left out.
   const hasContent = (file: string): boolean =>
-    files.has(file) || isKustomizationFile(file) || uncheckedFiles.some((it) => it.file === file);
+    files.has(file) || isKustomizationFile(file) || excused.has(file);
   const notRendered = reports.flatMap((it) => it.notRendered ?? []);
   const errors = [
     ...[...searches, ...reports].flatMap((it) => it.errors),

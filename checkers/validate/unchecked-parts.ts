@@ -2,7 +2,7 @@
 // with a remote base:
 // - `listPartlyCheckedFiles` lists the files in the report.
 // - `withNotBuiltFindings` prepares the warnings that --fail-on-unchecked turns into errors.
-// - `findEmptyPaths` and `describeEmpty` yield an error for a path in which nothing was checked.
+// - `describeUncheckedPaths` yields an error for a path in which nothing was checked.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { FileResult } from '../../client/diagnostics/file-result.js';
@@ -115,23 +115,31 @@ const toNotBuilt = ({ file, type, name, reason }: NotRenderedSource): Diagnostic
 });
 
 /**
- * Returns each named directory, argument of `-k` or standard input that has no object. A wrong path
- * or an empty pipe must not pass.
+ * Returns an error for each named directory, argument of `-k` or standard input in which no object
+ * was checked. A wrong path or an empty pipe must not pass.
  */
-export function findEmptyPaths({ groups }: Inputs, results: Results): string[] {
-  // A kustomization that was not built is not empty: it may have all its objects in a remote base
-  // or a chart.
-  const hasContent = (result: FileResult | undefined): boolean =>
-    hasObjects(result) || result?.diagnostics.some(isNotBuilt) === true;
-  return [...groups]
-    .filter(([, members]) => !members.some((input) => hasContent(results.get(input))))
-    .map(([name]) => name);
+export function describeUncheckedPaths(
+  { groups }: Inputs,
+  results: Results,
+  notRendered: readonly NotRenderedSource[],
+): string[] {
+  // An object that the user has left out shows that the path is right. A kustomization that was not
+  // built may have all its objects in a remote base or a chart.
+  const hasContent = ({ objects, leftOutObjects, diagnostics }: FileResult): boolean =>
+    objects + leftOutObjects > 0 || diagnostics.some(isNotBuilt);
+  return [...groups].flatMap(([path, members]) => {
+    const pathResults = members.flatMap((input) => results.get(input) ?? []);
+    if (pathResults.some(hasContent)) return [];
+    return describeEmpty(path, notRendered, pathResults.some(hasObjects));
+  });
 }
 
-/**
- * Returns the error for a path without objects, with the reason if a chart there was not rendered.
- */
-export function describeEmpty(path: string, notRendered: readonly NotRenderedSource[]): string {
+/** Returns the error for a path in which nothing was checked, with the reason. */
+export function describeEmpty(
+  path: string,
+  notRendered: readonly NotRenderedSource[],
+  hasSkippedObjects = false,
+): string {
   // `literal` is the leading part of the path that exists: `charts/web` for `charts/web/*.yaml`,
   // and the empty string for `*.yaml`.
   const literal = existsSync(path) ? path : splitPathPattern(path).literal;
@@ -140,7 +148,9 @@ export function describeEmpty(path: string, notRendered: readonly NotRenderedSou
   const source = notRendered.find(
     ({ file }) => literal !== '' && (isInside(literal, file) || isInside(dirname(file), literal)),
   );
-  return source === undefined
-    ? `no Kubernetes objects in ${path}`
-    : `nothing in ${path} was checked: ${source.name} was not rendered, because ${source.reason}`;
+  if (source !== undefined)
+    return `nothing in ${path} was checked: ${source.name} was not rendered, because ${source.reason}`;
+  return hasSkippedObjects
+    ? `nothing in ${path} was checked: each object was skipped, because its kind is a variable, or it looks like a patch or another tool's configuration`
+    : `no Kubernetes objects in ${path}`;
 }

@@ -281,20 +281,12 @@ class FileCheck {
     }
     if (name.kind === 'List')
       return withMistakes([...mistakes, ...this.#locate([invalidItems], placed, context)]);
-    if (!this.#isSkipped(name, object))
+    const isLeftOut = this.#options.skipsKind?.(name) === true || isLocalConfig(object);
+    if (!isLeftOut && !hasPlaceholder(name.apiVersion) && !hasPlaceholder(name.kind))
       return withMistakes(mistakes, [this.#checkObject(name, placed, context)]);
     // A skipped CRD still defines its kind, if it is valid.
     if (isCrd(name)) this.#checkObject(name, placed, context);
-    return withMistakes(mistakes, [{ type: 'skipped', diagnostics: [] }]);
-  }
-
-  #isSkipped(name: KindName, object: JsonObject): boolean {
-    return (
-      this.#options.skipsKind?.(name) === true ||
-      isLocalConfig(object) ||
-      hasPlaceholder(name.apiVersion) ||
-      hasPlaceholder(name.kind)
-    );
+    return withMistakes(mistakes, [{ type: isLeftOut ? 'left-out' : 'skipped', diagnostics: [] }]);
   }
 
   #checkObject(name: KindName, placed: PlacedObject, context: DocumentContext): Outcome {

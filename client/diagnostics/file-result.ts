@@ -4,8 +4,11 @@ import type { KindName } from './kind-catalog.js';
 import { isError } from './problem.js';
 
 export interface Outcome {
-  /** A `configuration` is the file of another tool, and is not counted as an object. */
-  readonly type: 'checked' | 'no-schema' | 'skipped' | 'configuration';
+  /**
+   * An object is `left-out` if the user has asked for that, as with --skip, and `skipped` if it
+   * cannot be checked. A `configuration` is the file of another tool, and is not counted as an object.
+   */
+  readonly type: 'checked' | 'no-schema' | 'left-out' | 'skipped' | 'configuration';
   readonly diagnostics: readonly Diagnostic[];
   /** The number of values that are variables or encrypted. */
   readonly unknownValues?: number;
@@ -20,6 +23,8 @@ export interface FileResult {
   objects: number;
   invalidObjects: number;
   skippedObjects: number;
+  /** Those of the skipped objects that the user has asked to leave out. */
+  leftOutObjects: number;
   objectsWithoutSchema: number;
   unknownValues: number;
   hasCustomResources: boolean;
@@ -31,6 +36,7 @@ export const emptyResult = (): FileResult => ({
   objects: 0,
   invalidObjects: 0,
   skippedObjects: 0,
+  leftOutObjects: 0,
   objectsWithoutSchema: 0,
   unknownValues: 0,
   hasCustomResources: false,
@@ -44,7 +50,8 @@ export function addOutcome(result: FileResult, outcome: Outcome): void {
   if (isChecked(outcome)) result.objects++;
   if (diagnostics.some(isError)) result.invalidObjects++;
   if (type === 'no-schema') result.objectsWithoutSchema++;
-  if (type === 'skipped') result.skippedObjects++;
+  if (type === 'skipped' || type === 'left-out') result.skippedObjects++;
+  if (type === 'left-out') result.leftOutObjects++;
   result.unknownValues += unknownValues;
 }
 

@@ -57,6 +57,11 @@ describe('settings in a subdirectory', () => {
     ]);
   });
 
+  it('let a directory pass whose objects are all left out with `skip`', async () => {
+    useFiles(files);
+    expect(await check({ paths: ['compose.yaml', 'k8s'], skip: 'ConfigMap' })).toEqual([]);
+  });
+
   it('yield to those of the working directory', async () => {
     useFiles({ ...files, '.frontdesk.yaml': 'validate: {}' });
     expect(await check({ paths: 'k8s/map.yaml' })).toEqual(['k8s/map.yaml:4 unknown-field']);

@@ -51,6 +51,34 @@ it.each([
   expect(await validate('.', `--skip=${kinds}`)).toMatchObject({ code });
 });
 
+const toolConfiguration = '{apiVersion: tool.example.com/v1, kind: Settings, verbose: true}';
+
+it.each([
+  ["another tool's configuration", toolConfiguration],
+  ['an object whose kind is a variable', '{apiVersion: v1, kind: "${KIND}", metadata: {name: a}}'],
+])('a directory with only %s exits with 2, but the named file passes', async (_, text) => {
+  useFiles({ 'k8s/a.yaml': text });
+  expect(await validate('k8s')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('nothing in k8s was checked: each object was skipped'),
+  });
+  expect(await validate('k8s/a.yaml')).toMatchObject({ code: 0, stderr: '' });
+});
+
+it.each([
+  ['is checked', configMapOf('a'), []],
+  ['has no schema', '{apiVersion: example.com/v1, kind: Widget, metadata: {name: a}}', []],
+  ['is left out with --skip', configMapOf('a'), ['--skip=ConfigMap']],
+  [
+    'is marked as local configuration',
+    '{apiVersion: v1, kind: ConfigMap, metadata: {name: a, annotations: {config.kubernetes.io/local-config: "true"}}}',
+    [],
+  ],
+])('a directory with a skipped object passes if another object %s', async (_, text, flags) => {
+  useFiles({ 'k8s/a.yaml': text, 'k8s/tool.yaml': toolConfiguration });
+  expect(await validate('k8s', ...flags)).toMatchObject({ code: 0, stderr: '' });
+});
+
 it.each([
   ['nothing', {}, ''],
   [
