@@ -91,7 +91,7 @@ function generateWrites(random) {
 
 /**
  * Ends a sequence where a manager applies in another version than before, with a field that the
- * webhook renames. README.md lists that difference.
+ * webhook renames. docs/reference/compatibility.md lists that difference.
  */
 function untilListedDifference(steps) {
   const isApply = ({ verb }) => verb === 'apply' || verb === 'force';
