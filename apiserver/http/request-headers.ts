@@ -24,6 +24,16 @@ export function declaredBytes({ headers }: HttpRequest): number | undefined {
   return headers['transfer-encoding'] === undefined ? 0 : undefined;
 }
 
+/**
+ * Returns the size of an unread body, or undefined if it is unknown. Node.js clients declare none by
+ * default, but a short body usually arrives with its headers.
+ */
+export function unreadBodyBytes(request: HttpRequest): number | undefined {
+  const declared = declaredBytes(request);
+  if (declared !== undefined) return declared;
+  return (request.hasArrived ?? request.complete) ? request.readableLength : undefined;
+}
+
 export function requestHeaderBytes({ url = '', headers }: HttpRequest): number {
   let bytes = url.length;
   for (const name in headers) bytes += headers[name]?.length ?? 0;

@@ -4,6 +4,7 @@
 // long-running requests need none.
 import { tooManyRequests } from '../../apimachinery/api-error.js';
 import type { RequestContext, Filter } from '../request-context.js';
+import { unreadBodyBytes } from '../request-headers.js';
 import { slowClientThresholdMs } from '../flow-control/slow-client-seats.js';
 import type { FlowController } from '../flow-control/controller.js';
 import type { Ticket } from '../flow-control/priority-level.js';
@@ -29,12 +30,13 @@ export function priorityAndFairness(
       ? clock.after(timeoutMs * maxQueueFraction, expire)
       : queueDeadlines.add(clock, expire);
   return (context) => {
-    const { info, clock } = context;
+    const { user, info, search, clock } = context;
     const isWatch = info.verb === 'watch';
     if (isLongRunning(info) && !isWatch) return;
     if (isWatch) checkWatchLimit(context);
     const kind = isReadOnlyRequest(info) ? 'readOnly' : 'mutating';
-    const ticket = flowControl.enter(context, clock.monotonic());
+    const digest = { user, info, search, bodyBytes: unreadBodyBytes(context.request) };
+    const ticket = flowControl.enter(digest, clock.monotonic());
     context.ticket = ticket;
     const rejectRequest = (): Error => {
       rejected[kind]++;

@@ -19,7 +19,7 @@ export interface RequestDigest {
   readonly info: RequestInfo;
   /** The query string without the leading '?'. */
   readonly search: string;
-  /** The declared body size, or undefined if it is unknown. */
+  /** The size of the body, or undefined if it is unknown. */
   readonly bodyBytes: number | undefined;
 }
 

@@ -48,6 +48,14 @@ export class Http2Request implements HttpRequest {
     return this.#stream.endAfterHeaders || (this.#stream.readableEnded && !this.#stream.closed);
   }
 
+  get hasArrived(): boolean {
+    return this.#stream.state.remoteClose === 1;
+  }
+
+  get readableLength(): number {
+    return this.#stream.readableLength;
+  }
+
   on(event: 'data', listener: (chunk: Buffer) => void): void {
     this.#stream.on(event, listener);
   }

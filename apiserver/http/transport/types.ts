@@ -13,6 +13,10 @@ export interface HttpRequest {
   readonly socket: Socket;
   /** True once the whole body has been read. */
   readonly complete: boolean;
+  /** True once the whole body has arrived. Absent for HTTP/1.1, where `complete` says that. */
+  readonly hasArrived?: boolean;
+  /** The size of the part of the body that has arrived and has not been read. */
+  readonly readableLength: number;
   on(event: 'data', listener: (chunk: Buffer) => void): unknown;
   once(event: 'end' | 'error' | 'close', listener: () => void): unknown;
   pipe(destination: Writable): unknown;

@@ -54,6 +54,29 @@ it('holds the seat of a disconnected client until its handler finishes', () => {
   expect(fairness.tickets).toEqual([]);
 });
 
+it.each([
+  [true, 1],
+  [false, 7],
+])(
+  'a short body without a declared size (it has arrived: %s) takes %i seats',
+  (complete, seats) => {
+    fairness = new FlowController({
+      maxReadOnlyInFlight: 400,
+      maxMutatingInFlight: 200,
+      isApfEnabled: true,
+      pendingExternalCalls: () => 0,
+      bootstrap: bootstrapFlowControlObjects(''),
+      workStats: { objects: () => 0, watchers: () => 0 },
+    });
+    const context = newRequest();
+    context.info = parseRequestInfo('POST', '/api/v1/namespaces/a/pods', '');
+    Object.assign(context.request, { headers: { 'transfer-encoding': 'chunked' }, complete });
+    context.request.push('{}');
+    void priorityAndFairness(fairness, metrics, 1000)(context);
+    expect(context.ticket?.seats).toBe(seats);
+  },
+);
+
 it('seats a queued request once slow clients have held their seats for a second', async () => {
   fairness = new FlowController({
     maxReadOnlyInFlight: 400,
