@@ -1,7 +1,7 @@
-// On an external etcd, the first attempt takes the object from the watch cache, as kube-apiserver
-// does, which saves one of two calls. The transaction's comparison confirms that object. An attempt
-// that ends without a transaction, in an error or a no-op, confirms it with a read.
-import { largeObjectBytes } from '../../runtime/scheduler/yield.js';
+// The first attempt of a write takes the object from the watch cache, as kube-apiserver does. That
+// saves one of two calls to the store, and decompressing the stored value. The transaction's
+// comparison confirms that object. An attempt that ends without a transaction, in an error or a
+// no-op, confirms it with a read.
 import type { KeyValue } from '../../store/index.js';
 import type { StoredEntry } from './cache/entry.js';
 import type { LockHandle } from './key-locks.js';
@@ -11,13 +11,13 @@ export type CachedValue = Pick<KeyValue, 'value' | 'modRevision'>;
 
 /** Returns the object's cache entry, if an attempt on it is likely to succeed. */
 export function findCachedObject(target: WriteTarget, lock: LockHandle): CachedValue | undefined {
-  const { isDryRun, expectedRevision } = target.options;
-  const { startsFromCache, storageVersion } = target.deps;
-  if (startsFromCache !== true || isDryRun || storageVersion.usesWebhook) return undefined;
+  const { isDryRun, expectedRevision, keepsStoredFields } = target.options;
+  if (isDryRun || target.deps.storageVersion.usesWebhook) return undefined;
+  // A cached custom resource may have been pruned, and then lacks fields that such a write must keep.
+  if (keepsStoredFields === true) return undefined;
   const entry = cacheEntryOf(target);
   const value = entry?.decodableBytes;
-  if (entry === undefined || value === undefined || value.length > largeObjectBytes)
-    return undefined;
+  if (entry === undefined || value === undefined) return undefined;
   const isStale = entry.isSuperseded || entry.revision !== (expectedRevision ?? entry.revision);
   if (isStale || lock.isHeldByOthers(target.location.lockKey)) return undefined;
   return { value, modRevision: entry.revision };
@@ -25,7 +25,7 @@ export function findCachedObject(target: WriteTarget, lock: LockHandle): CachedV
 
 /** Keeps later writes from starting with the cached object, until the cache has this revision. */
 export function supersedeCachedObject(target: WriteTarget, revision: number): void {
-  const entry = target.deps.startsFromCache === true ? cacheEntryOf(target) : undefined;
+  const entry = cacheEntryOf(target);
   if (entry !== undefined && entry.revision < revision) entry.isSuperseded = true;
 }
 

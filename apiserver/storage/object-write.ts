@@ -11,7 +11,6 @@
 //
 // commit.ts sends the transaction, and cached-object.ts explains an attempt without a read.
 import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { yieldIfOverBudget } from '../../runtime/scheduler/yield.js';
 import type { KeyValue, TxnResult } from '../../store/index.js';
 import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
 import { findCachedObject, type CachedValue } from './cached-object.js';
@@ -70,8 +69,8 @@ export class ObjectWrite implements WriteTarget {
   async #runFromCache(cached: CachedValue): Promise<WriteResult> {
     const { storageVersion } = this.deps;
     try {
-      await yieldIfOverBudget(cached.value.length);
-      this.#current = await storageVersion.decode(this.location.key, cached, this.options.user);
+      const { key } = this.location;
+      this.#current = await storageVersion.decodeWithinBudget(key, cached, this.options.user);
       return await this.#run();
     } catch (error) {
       if (!this.#isUnconfirmed || (await this.#confirm())) throw error;

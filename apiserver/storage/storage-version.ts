@@ -79,7 +79,21 @@ export class StorageVersion {
     }));
   }
 
-  /** Reads and decodes an object. A large one is decoded in an event-loop iteration of its own. */
+  /** Like `decode`, but a large object gets an event-loop iteration of its own. */
+  async decodeWithinBudget(
+    key: string,
+    kv: Pick<KeyValue, 'value' | 'modRevision'>,
+    user: UserInfo | undefined,
+  ): Promise<StoredObject> {
+    const isLarge = kv.value.length > largeObjectBytes;
+    const yielded = isLarge ? yieldToEventLoop() : yieldIfOverBudget(kv.value.length);
+    if (yielded !== undefined) await yielded;
+    const decoded = this.decode(key, kv, user);
+    const current = decoded instanceof Promise ? await decoded : decoded;
+    if (isLarge) await yieldToEventLoop();
+    return current;
+  }
+
   async read(store: KeyValueStore, key: string, user: UserInfo | undefined): Promise<CurrentState> {
     let result: RangeResult;
     try {
@@ -88,14 +102,7 @@ export class StorageVersion {
       throw toApiError(error);
     }
     const kv = result.kvs[0];
-    const sizeBytes = kv?.value.length ?? 0;
-    const isLarge = sizeBytes > largeObjectBytes;
-    const yielded = yieldIfOverBudget(sizeBytes);
-    if (yielded !== undefined) await yielded;
-    if (isLarge) await yieldToEventLoop();
-    const decoded = kv && this.decode(key, kv, user);
-    const current = decoded instanceof Promise ? await decoded : decoded;
-    if (isLarge) await yieldToEventLoop();
+    const current = kv && (await this.decodeWithinBudget(key, kv, user));
     return { current, storeRevision: result.revision };
   }
 

@@ -71,7 +71,6 @@ export function createStorage(
     timeline,
     trace,
     faultInjector,
-    startsFromCache: isExternal,
   };
   return { storage: new StorageProvider(deps), caches, store };
 }

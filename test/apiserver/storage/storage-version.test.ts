@@ -61,13 +61,12 @@ describe.each([
     });
 
   it.each([false, true])(
-    'responds to each write as to a read (from the cache: %s)',
-    async (startsFromCache) => {
+    'responds to each write as to a read (the cache is loaded first: %s)',
+    async (isCached) => {
       const { create, update, read, storage, cache } = await openWidgets({
         resource: widgetResource(fields),
-        startsFromCache,
       });
-      await cache.ready(fresh);
+      if (isCached) await cache.ready(fresh);
       const expectResult = (result, type, revision) => {
         expect([result.type, result.revision, parse(result.bytes)]).toEqual([
           type,
@@ -103,7 +102,6 @@ it('a kind with a webhook is converted for writes, and cached as it is stored', 
   const webhook = jest.fn(convert);
   const { create, update, cache } = await openWidgets({
     resource: widgetResource(withWebhook(webhook)),
-    startsFromCache: true,
   });
   const changes = [];
   await cache.follow({ changed: (change) => changes.push(change), lost() {} });
@@ -149,6 +147,17 @@ it.each([
   },
 );
 
+it('a write that keeps the stored fields keeps one that the cached object has lost', async () => {
+  const pruneAndDefault = (object) => 'retired' in object && delete object.retired;
+  const { list, update, read } = await openWidgets({
+    resource: widgetResource({ storage: { pruneAndDefault } }),
+    initial: { 'a/w': { retired: 'data' } },
+  });
+  expect(parse((await list()).entries[0].bytes)).not.toHaveProperty('retired');
+  await update('w', () => ({}), { keepsStoredFields: true });
+  expect(JSON.parse(await read('a/w')).retired).toBe('data');
+});
+
 it('zero values are added to an older value, and not looked for in a new one', async () => {
   const resource = widgetResource({ storage: { fillZeros: addDefault } });
   const { list, write, update } = await openWidgets({ resource, initial: { 'a/old': {} } });
@@ -168,7 +177,6 @@ it.each([
 ])('the value %s fails reads and writes with its key', async (value, reason) => {
   const { update, storage } = await openWidgets({
     initial: { 'a/w': value },
-    startsFromCache: true,
   });
   const message = expect.stringMatching(`unable to decode key "${prefix}a/w": .*${reason}`);
   const error = { code: 500, reason: 'InternalError', message, details: { causes: [{ message }] } };
