@@ -214,10 +214,10 @@ export class StoredEntry implements CacheEntry {
     return this.#served;
   }
 
-  /** Reads the field at `path`, and all others if the whole object is available anyway. */
+  /** Reads the field at `path`, and all others if they cannot be read without the whole object. */
   #readFields(path: string): Record<string, string> {
     const { selectableFields, fieldReaders } = this.#reader;
-    const readField = this.decoded === undefined ? fieldReaders?.[path] : undefined;
+    const readField = fieldReaders?.[path];
     const object = this.decoded ?? this.#readPart(readField ?? readWithoutManagedFields);
     const fields: Record<string, string> = {};
     for (const name of readField === undefined ? Object.keys(selectableFields) : [path])
