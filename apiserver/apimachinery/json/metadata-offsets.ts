@@ -108,8 +108,11 @@ export function skipString(json: Uint8Array, start: number): number {
   // The length check ends the loop on truncated input.
   while (offset < json.length) {
     const end = Math.min(offset + shortStringBytes, json.length);
-    for (; offset < end; offset += json[offset] === backslash ? 2 : 1)
-      if (json[offset] === quote) return offset + 1;
+    while (offset < end) {
+      const byte = json[offset++];
+      if (byte === quote) return offset;
+      if (byte === backslash) offset++;
+    }
     offset = skipToQuote(json, offset);
   }
   return offset + 1;

@@ -43,13 +43,26 @@ interface Segment {
   readonly end: number;
 }
 
-interface Property {
-  readonly name: Uint8Array;
-  readonly field: MessageField;
+/** A property, or the start of an object. */
+interface Position {
+  /** The property that followed the last time. Objects of one kind mostly have the same order. */
+  next: Property | undefined;
 }
 
-/** Each message's properties by a hash of their names, so that a lookup needs no string. */
-const propertiesByHash = new Map<Message, Map<number, Property>>();
+interface Property extends Position {
+  /** The name in quotes, and its colon. */
+  readonly key: Uint8Array;
+  /** Undefined if the message has no such field. */
+  readonly field: MessageField | undefined;
+}
+
+interface Layout extends Position {
+  /** The message's fields by a hash of their names, so that a lookup needs no string. */
+  readonly byHash: Map<number, Property>;
+}
+
+const layouts = new Map<Message, Layout>();
+const createLayout = (): Layout => ({ next: undefined, byHash: new Map() });
 
 const mapKey: MessageField = {
   name: 'key',
@@ -116,14 +129,16 @@ class Transcoder {
   }
 
   #writeFields(message: Message): void {
-    let properties = propertiesByHash.get(message);
-    if (properties === undefined)
-      propertiesByHash.set(message, (properties = new Map<number, Property>()));
+    const layout = layouts.getOrInsertComputed(message, createLayout);
+    let position: Position = layout;
     const objectStart = this.#at;
     const outputStart = this.#length;
     const segments: Segment[] = [];
     for (let more = this.#enter(closeBrace); more; more = this.#advance(closeBrace)) {
-      const field = this.#readName(message, properties);
+      const property = this.#tryReadName(position.next) ?? this.#readName(message, layout);
+      position.next = property;
+      position = property;
+      const { field } = property;
       if (field === undefined || (field.mark === 'inline' && hasSegment(segments, field))) {
         this.#skip();
         continue;
@@ -260,12 +275,20 @@ class Transcoder {
     this.#varint(value);
   }
 
-  /** Reads a property's name and its colon. Returns undefined if the message has no such field. */
-  #readName(message: Message, properties: Map<number, Property>): MessageField | undefined {
+  /** Reads a property's name and its colon, if it is the expected one. */
+  #tryReadName(expected: Property | undefined): Property | undefined {
+    if (expected === undefined) return undefined;
+    const end = this.#at + expected.key.length;
+    if (!isKey(this.#json, this.#at, end, expected.key)) return undefined;
+    this.#at = end;
+    return expected;
+  }
+
+  #readName(message: Message, { byHash }: Layout): Property {
     const json = this.#json;
-    this.#expect(quote);
     const start = this.#at;
-    let end = start;
+    this.#expect(quote);
+    let end = this.#at;
     let hash = 0;
     for (let byte = json[end] ?? 0; byte !== quote; byte = json[++end] ?? 0) {
       if (byte === 0 || byte === backslash) throw new NeedsParser();
@@ -273,12 +296,13 @@ class Transcoder {
     }
     this.#at = end + 1;
     this.#expect(colon);
-    const known = properties.get(hash);
-    if (known !== undefined && isKey(json, start, end, known.name)) return known.field;
-    const name = json.subarray(start, end);
-    const field = message.byProperty.get(name.toString('latin1'));
-    if (field !== undefined) properties.set(hash, { name: Uint8Array.from(name), field });
-    return field;
+    const known = byHash.get(hash);
+    if (known !== undefined && isKey(json, start, this.#at, known.key)) return known;
+    const key = Uint8Array.from(json.subarray(start, this.#at));
+    const field = message.byProperty.get(json.toString('latin1', start + 1, end));
+    const property = { next: undefined, key, field };
+    if (field !== undefined) byHash.set(hash, property);
+    return property;
   }
 
   #parseValue(): Json {

@@ -111,6 +111,17 @@ describe('transcodeObject', () => {
     expect(transcodeObject(Buffer.from(podWith(members)))).toBeUndefined();
   });
 
+  it('equals the encoder when the properties differ from those of the object before', () => {
+    for (const spec of [
+      '"nodeName":"a","hostname":"b"',
+      '"nodeName":"a","hostnameOverride":"b"',
+      '"nodeName":"a","unknown":1,"hostname":"b"',
+      '"nodeName":"a","unknown":1,"subdomain":"b"',
+      '"hostname":"b","nodeName":"a"',
+    ])
+      expectSameEncoding(podWith(`"spec":{${spec}}`));
+  });
+
   it('leaves truncated JSON to the parser', () => {
     const json = Buffer.from(
       podWith('"spec":{"priority":1,"volumes":[{"name":"a"}],"overhead":{"a":"1"}}'),
