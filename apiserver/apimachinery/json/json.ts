@@ -32,15 +32,14 @@ export interface ParseOptions {
 export function parseJson(text: string, options: ParseOptions = {}): Json {
   const { maxDepth = maxJsonDepth, onDuplicate, wholeFloats } = options;
   const needsParser =
-    (text.includes('\\u') && escapedSurrogate.test(text)) ||
-    (wholeFloats !== undefined && float.test(text)) ||
-    (text.length > maxUnscannedLength &&
-      maxDepth < maxTrustedDepth &&
-      isNestedTooDeeply(text, maxDepth));
+    (text.includes('\\') && escapedSurrogate.test(text)) ||
+    (maxDepth < maxTrustedDepth && hasManyBrackets(text) && isNestedTooDeeply(text, maxDepth));
   const value = needsParser ? undefined : parseNatively(text);
   if (value !== undefined) {
     const keys = countKeys(value, maxDepth);
-    const isLossless = !Number.isNaN(keys);
+    // A large ConfigMap or Secret has no number, and then needs no search through its strings.
+    const isLossless =
+      !Number.isNaN(keys) && (wholeFloats === undefined || !hasNumber(value) || !float.test(text));
     // A duplicate leaves the result with fewer keys than the text, and only JsonParser reports it.
     if (isLossless && (onDuplicate === undefined || keys === maxKeysIn(text))) return value;
   }
@@ -48,7 +47,17 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
 }
 
 /** JSON.parse takes about 0.6 µs for each level of nesting, whereas JsonParser stops at the limit. */
-const maxUnscannedLength = 64 * 1024;
+const maxUnscannedBrackets = 64 * 1024;
+
+/** Also counts the brackets in strings, which is several times as fast as finding the strings. */
+function hasManyBrackets(text: string): boolean {
+  if (text.length <= maxUnscannedBrackets) return false;
+  let count = 0;
+  for (const bracket of '[{')
+    for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1))
+      if (++count > maxUnscannedBrackets) return true;
+  return false;
+}
 
 /** Counts brackets, so the text may be invalid or incomplete. */
 export function isNestedTooDeeply(text: string, maxDepth = maxJsonDepth): boolean {
@@ -90,6 +99,13 @@ function countKeys(value: Json | undefined, depthLeft: number): number {
   if (Array.isArray(value)) for (const item of value) count += countKeys(item, depthLeft - 1);
   else for (const key in value) count += 1 + countKeys(value[key], depthLeft - 1);
   return count;
+}
+
+function hasNumber(value: Json | undefined): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value === 'number';
+  if (Array.isArray(value)) return value.some(hasNumber);
+  for (const key in value) if (hasNumber(value[key])) return true;
+  return false;
 }
 
 /**

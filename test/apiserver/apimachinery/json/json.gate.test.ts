@@ -116,7 +116,9 @@ describe('parseJson', () => {
   });
 
   it('rejects nesting beyond the limit, regardless of input length', () => {
-    expect(messageOf('['.repeat(2_000_000))).toBe('exceeded max depth');
+    for (const level of ['[', '{"a":'])
+      for (const count of [60_000, 500_000])
+        expect(messageOf(level.repeat(count))).toBe('exceeded max depth');
     expect(() => parseJson('[[1]]', { maxDepth: 1 })).toThrow('exceeded max depth');
     expect(parseJson('[[1]]', { maxDepth: 2 })).toEqual([[1]]);
   });
