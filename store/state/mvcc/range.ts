@@ -125,6 +125,9 @@ interface Match {
   readonly kv: KeyValue | undefined;
 }
 
+/** A sorted range with a small limit drops its surplus matches whenever it has this many. */
+const selectionLength = 2_000;
+
 /**
  * Reads a range with filters or sorting. As in etcd, sort order 'none' sorts only what the limit
  * leaves.
@@ -139,6 +142,7 @@ function* readFilteredOrSorted(
   const needsAll = hasFilters(query) || sort?.order !== 'none';
   const maxMatches = needsAll ? Infinity : limit + 1;
   const needsValue = sort?.target === 'value';
+  const compare = sort && comparerFor(sort);
   const collected: Match[] = [];
   let count = 0;
   const visit = (entry: KeyEntry, record: KeyRecord): number => {
@@ -146,10 +150,17 @@ function* readFilteredOrSorted(
     if (collected.length >= maxMatches || !passesFilters(record, query)) return 0;
     const kv = needsValue ? keyspace.read(record) : undefined;
     collected.push({ key: entry.key, record: copyRecord(record), kv });
+    // One match beyond the limit stays, which shows that there are more.
+    if (
+      compare !== undefined &&
+      collected.length === selectionLength &&
+      2 * limit < selectionLength
+    )
+      collected.sort(compare).length = limit + 1;
     return kv === undefined ? 1 : entryWork(kv.value.length);
   };
   yield* forEachLiveKey(keyspace, query, at, visit, meter);
-  const found = sort === undefined ? collected : yield* sortMatches(collected, sort);
+  const found = compare === undefined ? collected : yield* sortIncrementally(collected, compare);
   const limited = found.length > limit ? found.slice(0, limit) : found;
   yield* readMatches(keyspace, query, limited, onKvs, meter);
   return { more: found.length > limit, count };
@@ -195,7 +206,9 @@ function passesFilters({ main, create }: KeyRecord, query: RangeQuery): boolean 
 
 const noBytes = new Uint8Array(0);
 
-const comparers: Readonly<Record<SortTarget, (a: Match, b: Match) => number>> = {
+type Comparer = (a: Match, b: Match) => number;
+
+const comparers: Readonly<Record<SortTarget, Comparer>> = {
   key: (a, b) => compareKeys(a.key, b.key),
   version: (a, b) => a.record.version - b.record.version,
   create: (a, b) => a.record.create - b.record.create,
@@ -204,10 +217,7 @@ const comparers: Readonly<Record<SortTarget, (a: Match, b: Match) => number>> = 
 };
 
 /** Ties stay in key order, although etcd does not guarantee that. */
-function sortMatches(
-  found: readonly Match[],
-  { target, order }: NonNullable<RangeQuery['sort']>,
-): Incremental<readonly Match[]> {
+function comparerFor({ target, order }: NonNullable<RangeQuery['sort']>): Comparer {
   const compare = comparers[target];
-  return sortIncrementally(found, order === 'descend' ? (a, b) => compare(b, a) : compare);
+  return order === 'descend' ? (a, b) => compare(b, a) : compare;
 }
