@@ -18,11 +18,11 @@ export function parseIp(text: string): IpAddress | undefined {
 const ipv4Pattern = /^(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})$/;
 
 function parseIpv4(text: string): IpAddress | undefined {
-  const [, ...parts] = ipv4Pattern.exec(text) ?? [];
-  if (parts.length !== 4) return undefined;
+  const match = ipv4Pattern.exec(text);
+  if (match === null) return undefined;
   let value = 0;
-  for (const part of parts) {
-    const byte = Number(part);
+  for (let group = 1; group < match.length; group++) {
+    const byte = Number(match[group]);
     if (byte > 255) return undefined;
     value = value * 256 + byte;
   }

@@ -50,14 +50,16 @@ export function groupBackends(
   const { namespace = '', name: serviceName } = service.metadata;
   const groups = new Map<string, BackendGroup>();
   const pods = cluster.select('Pod', namespace, selectorOf(service));
+  const hasNamedPort = service.spec.ports?.some(({ targetPort }) => typeof targetPort === 'string');
+  let group: BackendGroup | undefined;
   for (const pod of pods.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))) {
     const { podIP, podIPs = [{ ip: podIP }] } = pod.status;
     const ip = podIPs.find(({ ip }) => ip?.includes(':') === (family === 'IPv6'))?.ip;
     if (ip === undefined || isPodFinished(pod)) continue;
-    const ports = resolvePorts(service, pod);
-    const key = portsKey(ports);
-    const group = groups.get(key) ?? { ports, backends: [] };
-    groups.set(key, group);
+    if (group === undefined || hasNamedPort === true) {
+      const ports = resolvePorts(service, pod);
+      group = groups.getOrInsert(portsKey(ports), { ports, backends: [] });
+    }
     const { hostname, subdomain, nodeName } = pod.spec;
     const fields = {
       ...(hostname !== undefined && subdomain === serviceName && { hostname }),
