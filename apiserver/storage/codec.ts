@@ -53,9 +53,12 @@ export class Codec {
     this.#isSameForm = form.conversion === undefined && this.#storedHead.equals(this.#servedHead);
   }
 
-  /** True if served bytes differ from stored ones only in ways that `decode` does not mind. */
+  /**
+   * True if served bytes differ from stored ones only in ways that `decode` does not mind. If a CRD
+   * has several versions, they no longer say whose defaults apply.
+   */
   get decodesServedBytes(): boolean {
-    return this.#isSameForm;
+    return this.#isSameForm && this.form.pruneOtherVersions === undefined;
   }
 
   /** Returns the offset of the first metadata field in served bytes. */

@@ -43,7 +43,7 @@ export interface ObjectLocation {
 export interface StoredObject {
   readonly object: KubeObject;
   readonly revision: number;
-  /** The stored bytes. */
+  /** The stored bytes, or the served ones if the write has started from the watch cache. */
   readonly value: Uint8Array;
   /** The estimated size of `object` as JSON, or Infinity if it may far exceed the stored size. */
   readonly sizeBytes: number;

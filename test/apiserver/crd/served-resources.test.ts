@@ -60,6 +60,26 @@ describe('CRD versions', () => {
     expect(again).toEqual(untouched);
   });
 
+  it('increment the generation when a write stores a new default, also after a read', async () => {
+    const withDefault = specOf({ ...properties, b: { type: 'string', default: 'fast' } });
+    const both = [
+      { name: 'v1', schema: specOf(properties) },
+      { name: 'v2', schema: withDefault },
+    ];
+    await fixture.createCrd(crd(both));
+    await fixture.create(fixture.widget('x', { a: '1' }));
+    const moved = both.map((version) => ({ ...version, storage: version.name === 'v2' }));
+    await fixture.patchCrd('widgets.example.com', { versions: crd(moved).spec['versions'] });
+    const widget = fixture.widget('x', {}, 'v2');
+    expect((await fixture.get(widget))['spec']).toEqual({ a: '1' });
+    const { object } = await fixture.request('patch', {
+      ...widget,
+      body: { metadata: { labels: { a: 'b' } } },
+      contentType: 'application/merge-patch+json',
+    });
+    expect(object).toMatchObject({ metadata: { generation: 2 }, spec: { a: '1', b: 'fast' } });
+  });
+
   it('that are not served are not found', async () => {
     await fixture.createCrd(crd([{}, { name: 'v2', served: false }]));
     expect(fixture.deps.resources.find('example.com', 'v2', 'widgets')).toBeUndefined();

@@ -147,7 +147,7 @@ it.each([
   },
 );
 
-it('a write that keeps the stored fields keeps one that the cached object has lost', async () => {
+it('a write that keeps the stored fields keeps a field that was pruned from the cached object', async () => {
   const pruneAndDefault = (object) => 'retired' in object && delete object.retired;
   const { list, update, read } = await openWidgets({
     resource: widgetResource({ storage: { pruneAndDefault } }),
