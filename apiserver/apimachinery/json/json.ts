@@ -37,7 +37,8 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
   const value = needsParser ? undefined : parseNatively(text);
   if (value !== undefined) {
     const keys = countKeys(value, maxDepth);
-    // A large ConfigMap or Secret has no number, and then needs no search through its strings.
+    // The search for floats comes last, because the largest bodies, ConfigMaps and Secrets, have no
+    // number and can skip it. In exchange, the rare body with a float is parsed twice.
     const isLossless =
       !Number.isNaN(keys) && (wholeFloats === undefined || !hasNumber(value) || !float.test(text));
     // A duplicate leaves the result with fewer keys than the text, and only JsonParser reports it.

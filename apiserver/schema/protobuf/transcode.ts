@@ -45,7 +45,7 @@ interface Segment {
 
 /** A property, or the start of an object. */
 interface Position {
-  /** The property that followed the last time. Objects of one kind mostly have the same order. */
+  /** The property that followed in the previous object, whose order is usually the same. */
   next: Property | undefined;
 }
 

@@ -143,6 +143,7 @@ function* readFilteredOrSorted(
   const maxMatches = needsAll ? Infinity : limit + 1;
   const needsValue = sort?.target === 'value';
   const compare = sort && comparerFor(sort);
+  const dropsSurplus = compare !== undefined && 2 * limit < selectionLength;
   const collected: Match[] = [];
   let count = 0;
   const visit = (entry: KeyEntry, record: KeyRecord): number => {
@@ -150,13 +151,11 @@ function* readFilteredOrSorted(
     if (collected.length >= maxMatches || !passesFilters(record, query)) return 0;
     const kv = needsValue ? keyspace.read(record) : undefined;
     collected.push({ key: entry.key, record: copyRecord(record), kv });
-    // One match beyond the limit stays, which shows that there are more.
-    if (
-      compare !== undefined &&
-      collected.length === selectionLength &&
-      2 * limit < selectionLength
-    )
-      collected.sort(compare).length = limit + 1;
+    if (dropsSurplus && collected.length === selectionLength) {
+      collected.sort(compare);
+      // One match beyond the limit stays, which shows that there are more.
+      collected.length = limit + 1;
+    }
     return kv === undefined ? 1 : entryWork(kv.value.length);
   };
   yield* forEachLiveKey(keyspace, query, at, visit, meter);
