@@ -168,7 +168,8 @@ describe('stalled clients', () => {
       settings: { initialWindowSize: 0 },
     });
     session.on('error', () => undefined);
-    for (let count = 0; count < 100; count++) {
+    // Each short request takes one seat, so these are more than the server has.
+    for (let count = 0; count < 240; count++) {
       const headers = { ':method': 'POST', ':path': reviews, authorization: 'Bearer a' };
       const stream = session.request({ ...headers, 'content-type': 'application/json' });
       stream.on('error', () => undefined).end('{"spec":{"nonResourceAttributes":{}}}');
