@@ -15,6 +15,8 @@ export interface StorageDeps<Resource> {
   readonly layout: KeyLayout;
   readonly caches: WatchCacheManager;
   readonly writeRulesOf: (resource: Resource) => WriteRules;
+  /** See `WriteDeps.startsFromCache`. */
+  readonly startsFromCache?: boolean | undefined;
   /** Records which user wrote each revision, for the history endpoints. */
   readonly timeline?: Timeline | undefined;
   readonly trace?: Tracer | undefined;

@@ -18,6 +18,8 @@ export interface WriteDeps {
   /** cluster/server/storage-backend/create-storage.ts lists the layers behind it. */
   readonly store: KeyValueStore;
   readonly clock: Clock;
+  /** Set if reading the store costs more than an occasional attempt on a stale object. */
+  readonly startsFromCache?: boolean | undefined;
   readonly locks: KeyLocks;
   /** Set for the writes of controllers. */
   readonly fence: Fence | undefined;

@@ -71,6 +71,7 @@ export function createStorage(
     timeline,
     trace,
     faultInjector,
+    startsFromCache: isExternal,
   };
   return { storage: new StorageProvider(deps), caches, store };
 }

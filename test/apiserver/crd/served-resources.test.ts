@@ -60,7 +60,9 @@ describe('CRD versions', () => {
     expect(again).toEqual(untouched);
   });
 
-  it('increment the generation when a write stores a new default, also after a read', async () => {
+  it('increment the generation if a write from the cache stores a new default', async () => {
+    await fixture.close();
+    fixture = await new CrdFixture(undefined, undefined, {}, { isExternal: true }).open();
     const withDefault = specOf({ ...properties, b: { type: 'string', default: 'fast' } });
     const both = [
       { name: 'v1', schema: specOf(properties) },

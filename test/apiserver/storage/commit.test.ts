@@ -53,7 +53,7 @@ it('a write fails with an API error if the object is too large, exists or cannot
   for (const name of ['w', 'large'])
     expect((await storage.get('a', name, { type: 'fresh' })) !== undefined).toBe(name === 'w');
   store.range = () => Promise.reject(new StoreError('no-leader'));
-  await expect(update('w', () => ({ type: 'unchanged' }))).rejects.toMatchObject({ code: 503 });
+  await expect(update('w', grow)).rejects.toMatchObject({ code: 503 });
   expect(txn).not.toHaveBeenCalled();
 });
 
@@ -119,7 +119,7 @@ describe('while another writer holds a lock', () => {
     [{ skipLock: true }, 1],
     [{ isDryRun: true }, 1],
   ])('an update with %j makes %i decisions', async (options, count) => {
-    const { provider, update, cache } = await open();
+    const { provider, update, cache } = await open({ startsFromCache: true });
     await cache.ready(fresh);
     const release = hold(provider, `${prefix}a/w`);
     const decide = jest.fn(grow);
@@ -210,13 +210,15 @@ describe('after a failed precondition', () => {
 });
 
 it.each([
-  ['a small object', {}, {}, 0],
-  ['a large object', { text: 'a'.repeat(2 ** 19) }, {}, 0],
-  ['a dry run', {}, { isDryRun: true }, 2],
+  ['a small object', true, {}, {}, 0],
+  ['a large object', true, { text: 'a'.repeat(2 ** 19) }, {}, 0],
+  ['a dry run', true, {}, { isDryRun: true }, 2],
+  ['the embedded store', undefined, {}, {}, 2],
 ])(
-  'two updates start from a current cache only where that is safe: %s',
-  async (_, fields, options, reads) => {
+  'two updates start from a current cache only where that is cheaper and safe: %s',
+  async (_, startsFromCache, fields, options, reads) => {
     const { update, store, backend, storage } = await open({
+      startsFromCache,
       initial: { 'a/w': fields },
     });
     expect(parse((await storage.get('a', 'w', fresh)).bytes).kind).toBe('Widget');

@@ -61,12 +61,13 @@ describe.each([
     });
 
   it.each([false, true])(
-    'responds to each write as to a read (the cache is loaded first: %s)',
-    async (isCached) => {
+    'responds to each write as to a read (from the cache: %s)',
+    async (startsFromCache) => {
       const { create, update, read, storage, cache } = await openWidgets({
         resource: widgetResource(fields),
+        startsFromCache,
       });
-      if (isCached) await cache.ready(fresh);
+      await cache.ready(fresh);
       const expectResult = (result, type, revision) => {
         expect([result.type, result.revision, parse(result.bytes)]).toEqual([
           type,
@@ -102,6 +103,7 @@ it('a kind with a webhook is converted for writes, and cached as it is stored', 
   const webhook = jest.fn(convert);
   const { create, update, cache } = await openWidgets({
     resource: widgetResource(withWebhook(webhook)),
+    startsFromCache: true,
   });
   const changes = [];
   await cache.follow({ changed: (change) => changes.push(change), lost() {} });
@@ -151,6 +153,7 @@ it('a write that keeps the stored fields keeps a field that was pruned from the 
   const pruneAndDefault = (object) => 'retired' in object && delete object.retired;
   const { list, update, read } = await openWidgets({
     resource: widgetResource({ storage: { pruneAndDefault } }),
+    startsFromCache: true,
     initial: { 'a/w': { retired: 'data' } },
   });
   expect(parse((await list()).entries[0].bytes)).not.toHaveProperty('retired');
@@ -177,6 +180,7 @@ it.each([
 ])('the value %s fails reads and writes with its key', async (value, reason) => {
   const { update, storage } = await openWidgets({
     initial: { 'a/w': value },
+    startsFromCache: true,
   });
   const message = expect.stringMatching(`unable to decode key "${prefix}a/w": .*${reason}`);
   const error = { code: 500, reason: 'InternalError', message, details: { causes: [{ message }] } };

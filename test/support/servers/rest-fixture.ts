@@ -64,12 +64,13 @@ export class RestFixture {
     served: Readonly<Record<string, Kind>> = kindsOver('10.0.0.0/24'),
     decorateStore: (store: KeyValueStore) => KeyValueStore = (store) => store,
     overrides: Partial<ApiDeps> = {},
+    { isExternal = false } = {},
   ) {
     this.store = decorateStore(openInMemoryStore(this.clock));
     const layout = new KeyLayout();
     const types = loadBuiltInTypes();
     const resources = new ResourceRegistry(builtInResources(served));
-    const context = { store: this.store, clock: this.clock, memory: new Memory() };
+    const context = { store: this.store, clock: this.clock, memory: new Memory(), isExternal };
     const { storage, caches } = createStorage(context, resources, layout);
     const authorizer = new UnionAuthorizer([
       { type: 'AlwaysAllow', name: 'all', mode: alwaysAllow },
