@@ -20,6 +20,9 @@ const rpcCase = (name: string, defaultKeyCount: number): Case => ({
       for (const { label, count, call, needsEtcd37 } of listRpcJobs(loader, keyCount)) {
         if (needsEtcd37 && server.target.kind === 'real') continue;
         console.error(`${server.target.name}: ${label}`);
+        // Three jobs cancel 500 streams each. Unlike etcd, frontdesk closes a connection after 1,000.
+        loader.reconnect();
+        await server.waitUntilIdle();
         const { cpuMs } = await server.measure(() => loader.run(count, call));
         measurements.push({
           label: `${keyCount.toLocaleString('en-US')} keys, ${label}: CPU`,

@@ -18,12 +18,21 @@ export class EtcdLoader {
   /** The token from `Authenticate` that each call sends. */
   token: string | undefined;
   readonly #clients: number;
-  readonly #sessions: readonly ClientHttp2Session[];
+  readonly #endpoints: readonly string[];
+  #sessions: readonly ClientHttp2Session[] = [];
 
   /** Opens connections for `clients` concurrent requests, spread over the endpoints. */
   constructor(endpoints: readonly string[], clients: number) {
     this.#clients = clients;
-    const count = Math.max(endpoints.length, Math.ceil(clients / clientsPerConnection));
+    this.#endpoints = endpoints;
+    this.reconnect();
+  }
+
+  /** Replaces all connections. */
+  reconnect(): void {
+    this.close();
+    const endpoints = this.#endpoints;
+    const count = Math.max(endpoints.length, Math.ceil(this.#clients / clientsPerConnection));
     this.#sessions = Array.from({ length: count }, (_, i) => {
       const session = http2.connect(endpoints[i % endpoints.length] ?? '');
       session.on('error', () => undefined); // Each request reports the error.
