@@ -3,7 +3,6 @@ import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
-import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { priorityAndFairness } from '../../../../apiserver/http/filters/priority-and-fairness.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
@@ -11,6 +10,7 @@ import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.
 import { RequestMetrics } from '../../../../apiserver/http/filters/request-metrics.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { Memory } from '../../../../runtime/memory/memory.js';
+import { createDefaultController } from '../flow-control/default-controller.js';
 
 let fairness: FlowController;
 let metrics: RequestMetrics;
@@ -60,14 +60,7 @@ it.each([
 ])(
   'a short body without a declared size (it has arrived: %s) takes %i seats',
   (complete, seats) => {
-    fairness = new FlowController({
-      maxReadOnlyInFlight: 400,
-      maxMutatingInFlight: 200,
-      isApfEnabled: true,
-      pendingExternalCalls: () => 0,
-      bootstrap: bootstrapFlowControlObjects(''),
-      workStats: { objects: () => 0, watchers: () => 0 },
-    });
+    fairness = createDefaultController(() => 0);
     const context = newRequest();
     context.info = parseRequestInfo('POST', '/api/v1/namespaces/a/pods', '');
     Object.assign(context.request, { headers: { 'transfer-encoding': 'chunked' }, complete });
@@ -78,15 +71,8 @@ it.each([
 );
 
 it('seats a queued request once slow clients have held their seats for a second', async () => {
-  fairness = new FlowController({
-    maxReadOnlyInFlight: 400,
-    maxMutatingInFlight: 200,
-    isApfEnabled: true,
-    pendingExternalCalls: () => 0,
-    bootstrap: bootstrapFlowControlObjects(''),
-    // Make each list take several seats, because a one-seat request would be dispatched anyway.
-    workStats: { objects: () => 300, watchers: () => 0 },
-  });
+  // Make each list take several seats, because a one-seat request would be dispatched anyway.
+  fairness = createDefaultController(() => 300);
   const clock = new SteppedClock(0);
   const filter = priorityAndFairness(fairness, metrics, 60_000);
   const enter = async (context: RequestContext): Promise<void> => {

@@ -1,10 +1,10 @@
 // Tests the eviction of slow uploads when other requests are waiting for seats.
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
 import { slowClientThresholdMs } from '../../../../apiserver/http/flow-control/slow-client-seats.js';
-import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
+import type { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
 import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+import { createDefaultController } from './default-controller.js';
 
 const pods = '/api/v1/namespaces/default/pods';
 let fairness: FlowController;
@@ -12,14 +12,7 @@ let evicted: Ticket[];
 
 beforeEach(() => {
   evicted = [];
-  fairness = new FlowController({
-    maxReadOnlyInFlight: 400,
-    maxMutatingInFlight: 200,
-    isApfEnabled: true,
-    pendingExternalCalls: () => 0,
-    bootstrap: bootstrapFlowControlObjects(''),
-    workStats: { objects: (_info, max) => Math.min(1_000, max), watchers: () => 0 },
-  });
+  fairness = createDefaultController((_info, max) => Math.min(1_000, max));
 });
 
 const enter = (name: string, method: string, bodyBytes: number, atMs: number): Ticket => {
