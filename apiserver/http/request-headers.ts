@@ -31,7 +31,8 @@ export function declaredBytes({ headers }: HttpRequest): number | undefined {
 export function unreadBodyBytes(request: HttpRequest): number | undefined {
   const declared = declaredBytes(request);
   if (declared !== undefined) return declared;
-  return (request.hasArrived ?? request.complete) ? request.readableLength : undefined;
+  const hasArrived = request.hasArrived ?? request.complete;
+  return hasArrived ? request.readableLength : undefined;
 }
 
 export function requestHeaderBytes({ url = '', headers }: HttpRequest): number {

@@ -56,6 +56,7 @@ export function groupBackends(
     const { podIP, podIPs = [{ ip: podIP }] } = pod.status;
     const ip = podIPs.find(({ ip }) => ip?.includes(':') === (family === 'IPv6'))?.ip;
     if (ip === undefined || isPodFinished(pod)) continue;
+    // Without a named target port, every Pod has the same ports and joins the first group.
     if (group === undefined || hasNamedPort === true) {
       const ports = resolvePorts(service, pod);
       group = groups.getOrInsert(portsKey(ports), { ports, backends: [] });

@@ -37,10 +37,7 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
   const value = needsParser ? undefined : parseNatively(text);
   if (value !== undefined) {
     const keys = countKeys(value, maxDepth);
-    // The search for floats comes last, because the largest bodies, ConfigMaps and Secrets, have no
-    // number and can skip it. In exchange, the rare body with a float is parsed twice.
-    const isLossless =
-      !Number.isNaN(keys) && (wholeFloats === undefined || !hasNumber(value) || !float.test(text));
+    const isLossless = !Number.isNaN(keys) && !mayHideWholeFloats(text, value, options);
     // A duplicate leaves the result with fewer keys than the text, and only JsonParser reports it.
     if (isLossless && (onDuplicate === undefined || keys === maxKeysIn(text))) return value;
   }
@@ -100,6 +97,15 @@ function countKeys(value: Json | undefined, depthLeft: number): number {
   if (Array.isArray(value)) for (const item of value) count += countKeys(item, depthLeft - 1);
   else for (const key in value) count += 1 + countKeys(value[key], depthLeft - 1);
   return count;
+}
+
+/**
+ * The largest bodies, ConfigMaps and Secrets, have no number, so their text is not searched. In
+ * exchange, the rare body with a float is parsed twice.
+ */
+function mayHideWholeFloats(text: string, value: Json, { wholeFloats }: ParseOptions): boolean {
+  if (wholeFloats === undefined) return false;
+  return hasNumber(value) && float.test(text);
 }
 
 function hasNumber(value: Json | undefined): boolean {
