@@ -1,11 +1,15 @@
 // Decodes a user's file. Like kubectl, it reads UTF-8, and UTF-16 with a byte order mark (BOM).
-import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+// The library's own decoder would add the tables of all legacy encodings to each bundle.
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { YamlSyntaxError } from './yaml/syntax-error.js';
+
+const encodingOf = (bytes: Uint8Array): string => getBOMEncoding(bytes) ?? 'utf-8';
 
 export const hasUtf8Bom = (bytes: Uint8Array): boolean => getBOMEncoding(bytes) === 'utf-8';
 
 /** Decodes a file and drops its leading BOM. Invalid bytes become U+FFFD, as they do in kubectl. */
-export const decodeText = (bytes: Uint8Array): string => legacyHookDecode(bytes);
+export const decodeText = (bytes: Uint8Array): string =>
+  new TextDecoder(encodingOf(bytes)).decode(bytes);
 
 /**
  * Describes the first byte that is not valid UTF-8, with its line. Returns undefined if the file
@@ -15,7 +19,7 @@ export function findEncodingError(
   bytes: Uint8Array,
   text: string,
 ): { readonly line: number; readonly reason: string } | undefined {
-  if (!text.includes('\ufffd') || (getBOMEncoding(bytes) ?? 'utf-8') !== 'utf-8') return undefined;
+  if (!text.includes('\ufffd') || encodingOf(bytes) !== 'utf-8') return undefined;
   const encoded = Buffer.from(hasUtf8Bom(bytes) ? `\ufeff${text}` : text);
   if (encoded.equals(bytes)) return undefined;
   const offset = encoded.findIndex((byte, index) => byte !== bytes[index]);
