@@ -43,6 +43,8 @@ export interface RunResult {
   readonly findings: readonly Finding[];
   /** The files with an object that the user has left out, as with --skip. */
   readonly leftOutFiles: readonly string[];
+  /** The files with an object that was skipped, such as another tool's configuration. */
+  readonly skippedFiles: readonly string[];
   /**
    * The findings whose match with a baseline entry is uncertain. For example, an entry names
    * `a.yaml`, but its finding is now in `b.yaml`. The entry applies if the file was renamed, but
@@ -83,6 +85,7 @@ export function createReport(
     baselineUpdate: baseline?.planUpdate(),
     findings: decisions.reported,
     leftOutFiles: [...results].filter(([, it]) => it.leftOutObjects > 0).map(([{ name }]) => name),
+    skippedFiles: [...results].filter(([, it]) => it.skippedObjects > 0).map(([{ name }]) => name),
     tentativeMatches: baseline?.listTentativeMatches() ?? [],
   };
 }

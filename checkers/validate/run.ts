@@ -104,9 +104,7 @@ export async function runValidate(
       await checkPaths(withBaseline(partRun, searches), observer, { extraCrdPaths: part.crdPaths }),
     );
   }
-  const reports = results.map(({ report }) => report);
-  const leftOutFiles = results.flatMap((it) => it.leftOutFiles);
-  const merged = mergeReports(reports, searches, leftOutFiles);
+  const merged = mergeReports(results, searches);
   return saveBaselines(withExcluded(merged, excludedFiles), results, given);
 }
 

@@ -8,6 +8,7 @@ import { isKustomizationFile } from '../repository/kustomize/program.js';
 import { findRepositoryRoot } from '../repository/files/root.js';
 import { settingsFileName } from '../repository/files/settings-file.js';
 import { readText } from '../repository/files/source-files.js';
+import type { RunResult } from './create-report.js';
 import { describeOutsideLinks, type PathSearch } from './search-paths.js';
 import { findNearestFile, findSettingsFile, hasSection } from './settings.js';
 import { realPathOf } from './survey.js';
@@ -92,10 +93,12 @@ const findSettingsAround = (directory: string, named: string | undefined): strin
  * the original search, such as an empty directory. Those are added here.
  */
 export function mergeReports(
-  reports: readonly ValidateReport[],
+  results: readonly RunResult[],
   searches: readonly PathSearch[],
-  leftOutFiles: readonly string[],
 ): ValidateReport {
+  const reports = results.map(({ report }) => report);
+  const leftOutFiles = results.flatMap((it) => it.leftOutFiles);
+  const skippedFiles = new Set(results.flatMap((it) => it.skippedFiles));
   const uncheckedFiles = reports.flatMap((it) => it.uncheckedFiles ?? []);
   const files = new Set(reports.flatMap((it) => it.files));
   const excused = new Set([...uncheckedFiles.map(({ file }) => file), ...leftOutFiles]);
@@ -105,11 +108,13 @@ export function mergeReports(
   const hasContent = (file: string): boolean =>
     files.has(file) || isKustomizationFile(file) || excused.has(file);
   const notRendered = reports.flatMap((it) => it.notRendered ?? []);
+  const hasSkippedObjects = (search: PathSearch): boolean =>
+    search.files.some((file) => skippedFiles.has(file));
   const errors = [
     ...[...searches, ...reports].flatMap((it) => it.errors),
     ...searches
       .filter((it) => it.directory !== undefined && !it.files.some(hasContent))
-      .map(({ path }) => describeEmpty(path, notRendered)),
+      .map((it) => describeEmpty(it.path, notRendered, hasSkippedObjects(it))),
   ];
   const warnings = [
     ...searches.flatMap(describeOutsideLinks),

@@ -138,7 +138,7 @@ export function describeUncheckedPaths(
 export function describeEmpty(
   path: string,
   notRendered: readonly NotRenderedSource[],
-  hasSkippedObjects = false,
+  hasSkippedObjects: boolean,
 ): string {
   // `literal` is the leading part of the path that exists: `charts/web` for `charts/web/*.yaml`,
   // and the empty string for `*.yaml`.

@@ -65,6 +65,18 @@ it.each([
   expect(await validate('k8s/a.yaml')).toMatchObject({ code: 0, stderr: '' });
 });
 
+it('a directory with its own settings and only skipped objects is not called empty', async () => {
+  useFiles({
+    'shop/a.yaml': configMapOf('a'),
+    'tools/.frontdesk.yaml': 'validate: {failOnWarning: true}',
+    'tools/a.yaml': toolConfiguration,
+  });
+  expect(await validate('shop', 'tools')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('nothing in tools was checked: each object was skipped'),
+  });
+});
+
 it.each([
   ['is checked', configMapOf('a'), []],
   ['has no schema', '{apiVersion: example.com/v1, kind: Widget, metadata: {name: a}}', []],
