@@ -17,10 +17,7 @@ const clientOptions = {
   ...nodeOptions,
   entryPoints: [entryPoints.client],
   external: [],
-  alias: {
-    'node:module': './scripts/client-require.mjs',
-    'supports-color': './scripts/client-supports-color.mjs',
-  },
+  alias: { 'node:module': './scripts/client-require.mjs' },
   define: { 'import.meta.url': '""' },
 };
 

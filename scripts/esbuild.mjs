@@ -33,6 +33,12 @@ export const nodeOptions = {
 export const requireBanner =
   "import{createRequire as createRequireOfBundle}from'node:module';const require=createRequireOfBundle(import.meta.url??__filename);";
 
+/** `https-proxy-agent` needs `kerberos` only for its option `negotiate`, which frontdesk never sets. */
+const absentPackages = {
+  kerberos: './scripts/absent-package.mjs',
+  'supports-color': './scripts/absent-package.mjs',
+};
+
 /**
  * Writes a bundle that ships in the package.
  *
@@ -46,6 +52,7 @@ export function writeBundle(options) {
     legalComments: 'eof',
     logLevel: 'warning',
     ...options,
+    alias: { ...absentPackages, ...options.alias },
     metafile: true,
   }).metafile;
 }

@@ -61,6 +61,15 @@ describe.each(['esm', 'cjs'])('a bundle in the format %s', (format) => {
   });
 });
 
+it.each(Object.keys(importers))('a CommonJS bundle runs frontdesk/store after %s', async (name) => {
+  const program = `${importers[name]('startStore', 'frontdesk/store')}
+    startStore().then(async (store) => {
+      console.log((await fetch(store.url + '/health')).status);
+      await store.stop();
+    });`;
+  expect((await run(await bundle(program, 'cjs'))).stdout).toBe('200\n');
+});
+
 it.each([
   ['esm', 'Bundle it as CommonJS'],
   ['cjs', 'lmdb, which must be installed, and external to any bundle'],
