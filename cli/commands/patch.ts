@@ -30,7 +30,7 @@ export async function patch(argv: readonly string[], host: ClientHost): Promise<
 }
 
 async function readPatch(
-  { patch: text, 'patch-file': file }: FlagValues<typeof writeFlags.patch>,
+  { patch: text, 'patch-file': file, type }: FlagValues<typeof writeFlags.patch>,
   host: ClientHost,
 ): Promise<Json> {
   if ((text === undefined) === (file === undefined))
@@ -40,6 +40,8 @@ async function readPatch(
   const [document, ...others] = readDocuments(bytes, source);
   if (document === undefined || others.length > 0)
     throw new UsageError(`${source} must hold exactly one patch`);
+  if (Array.isArray(document.value) && type !== 'json')
+    throw new UsageError(`${source} holds a list of operations, which needs --type=json`);
   return document.value;
 }
 

@@ -147,6 +147,17 @@ it('create with a file name but no -f points to -f', async () => {
   });
 });
 
+it('a JSON patch without --type=json points to that flag', async () => {
+  expect(await cli.run('patch', 'cm', 'a', '-p', '[{"op":"remove","path":"/data"}]')).toMatchObject(
+    {
+      code: 2,
+      stderr: expect.stringContaining(
+        '--patch holds a list of operations, which needs --type=json',
+      ),
+    },
+  );
+});
+
 it.each([
   ['UTF-16', Buffer.from('\ufeffA=ü\r\nB=2\r\n', 'utf16le'), '{"A":"ü","B":"2"}'],
   ['CR line ends', Buffer.from('A=ü\rB=2\r'), '{"A":"ü","B":"2"}'],
