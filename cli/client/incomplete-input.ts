@@ -3,7 +3,8 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
   decodeText,
   ManifestError,
-  readManifests,
+  readDocumentsWithText,
+  toManifests,
 } from '../../apiserver/apimachinery/manifest-reader.js';
 import {
   splitFilename,
@@ -28,7 +29,7 @@ export async function explainIncompleteInput(
   if (merged !== undefined) return `a repeated key may hide an object in ${merged}`;
   for (const argument of splitFilename(filename, inputs)) {
     for await (const [file, bytes] of inputs.readSkipped?.(argument, recursive) ?? []) {
-      const candidate = findInFile(candidates, file, bytes);
+      const candidate = await findInFile(candidates, file, bytes);
       if (candidate === undefined) continue;
       const label = formatObjectName(candidate.resource, candidate.object.metadata.name ?? '');
       return `${label} is in ${file}, which was skipped; add that file with -f, or delete the object`;
@@ -37,18 +38,23 @@ export async function explainIncompleteInput(
   return undefined;
 }
 
-function findInFile(
+async function findInFile(
   candidates: readonly PruneCandidate[],
   file: string,
   bytes: Uint8Array,
-): PruneCandidate | undefined {
+): Promise<PruneCandidate | undefined> {
   const text = decodeText(bytes);
   const mentioned = candidates.filter(({ object: { kind, metadata } }) =>
     ['apiVersion', kind, metadata.name ?? ''].every((word) => text.includes(word)),
   );
   if (mentioned.length === 0) return undefined;
+  const { Locator } = await import('../../client/diagnostics/locator.js');
   try {
-    const manifests = readManifests(bytes, file);
+    const documents = readDocumentsWithText(bytes, file);
+    // After a missing "---", the keys of the next object overwrite those of the one before.
+    if (documents.some(({ parsed }) => new Locator(file, parsed).mayMergeObjects))
+      return mentioned[0];
+    const manifests = documents.flatMap(({ value }) => toManifests(value, file));
     return mentioned.find((live) => manifests.some(({ object }) => mayName(object, live.object)));
   } catch (error) {
     // An invalid file may hold any object that it mentions.

@@ -279,6 +279,7 @@ describe('--prune with input that may be incomplete', () => {
     ['-R -f prod', 'prod/.git/b.yaml', yaml('b')],
     ['-R -f prod', 'common/b.yaml', yaml('b')],
     ['-f prod/**/*.yaml', 'common/b.yaml', yaml('b')],
+    ['-f prod/**/*.yaml', 'common/b.yaml', yaml('b') + yaml('next')],
     ['-f prod/*/*.yaml', 'prod/node_modules/b.yaml', yaml('b')],
     ['-f base -f prod/web', 'base/nested/b.yaml', yaml('b')],
   ])('prunes nothing if %s skips %s', async (args, file, content) => {
@@ -292,6 +293,7 @@ describe('--prune with input that may be incomplete', () => {
   it.each([
     ['another name', yaml('bc')],
     ['another namespace', yaml('b, namespace: blog')],
+    ['another name and a repeated key', `${yaml('bc')}data: {a: x, a: y}`],
     ['no manifest', '{"name": "b"}'],
   ])('prunes if a skipped file has %s', async (_case, content) => {
     const { code } = await pruneTree('-R -f prod', 'prod/node_modules/b.yaml', content);
