@@ -61,7 +61,13 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
         follower.addListedKeys(await viewer.json('/keys'));
       }
       if (isTyped(lesson.steps[n])) follower.confirmTyped();
-      await stream.until(() => completedSteps() > n);
+      await until(() => completedSteps() > n, 60_000).catch(async () => {
+        const printed = keepsRunning ? '' : await output;
+        const { differences } = follower.progress;
+        throw new Error(
+          `${command} did not complete its step:\n${printed}${differences.join('\n')}`,
+        );
+      });
       if (etcdctl && hasEtcdctl)
         expect(await learn.run(`${etcdctl.command} && echo OK`)).toMatch(/\S\s+OK\n$/);
     }
