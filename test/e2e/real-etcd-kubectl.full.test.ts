@@ -11,6 +11,6 @@ if (missingEtcdPrograms().length > 0) {
   process.env['FRONTDESK_TEST_ENGINE'] = 'etcd';
   // Importing the suites registers their tests under this file. The query makes it a separate
   // module, because a worker evaluates a module once and may also run the suite by itself.
-  await import('./kubectl-services.test.js?etcd');
-  await import('./kubectl-delete.test.js?etcd');
+  await import('./kubectl-services.gate.test.js?etcd');
+  await import('./kubectl-delete.gate.test.js?etcd');
 }
