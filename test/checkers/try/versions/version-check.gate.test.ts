@@ -113,7 +113,7 @@ it("VersionCheck reads each kind of the user's writes, and none of a controller"
     ),
     await api.post('/api/v1/namespaces/default/pods', pod('Invalid', { hostUsers: false })),
   ];
-  await cluster.settled({});
+  await cluster.settled({ quietMs: 100, timeoutMs: 20_000 });
   expect(responses.map(({ code }) => code)).toEqual([201, 200, 200, 201, 422]);
   expect(messages).toEqual([
     'Deployment web: 1.31 drops spec.template.spec.hostnameOverride; it needs 1.35',
