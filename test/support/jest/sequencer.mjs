@@ -7,6 +7,9 @@ import { hasPassed } from './passed-files.mjs';
 const slow =
   /\.full\.|\/test\/(abandoned-work|contracts|differential|docs|e2e\/members|store\/upgrade|store-simulation)\/|\/(smoke|replace-member-dir)\./;
 
+/** This small file runs for more than half an hour on one core. */
+const slowest = /\/seeded-learners\.full\./;
+
 /** The slow files have all started when this share of the others has. */
 const slowFilesShare = 0.3;
 
@@ -17,7 +20,9 @@ const spread = (tests, end) =>
 export default class SlowestFirst extends Sequencer {
   sort(tests) {
     const sorted = super.sort(tests.filter(({ path }) => !hasPassed(path)));
-    const slowTests = sorted.filter(({ path }) => slow.test(path));
+    const slowTests = sorted
+      .filter(({ path }) => slow.test(path))
+      .sort((a, b) => Number(slowest.test(b.path)) - Number(slowest.test(a.path)));
     const otherTests = sorted.filter(({ path }) => !slow.test(path));
     // Slow files often wait for timers and elections, so others between them keep the cores busy.
     return [...spread(slowTests, slowFilesShare), ...spread(otherTests, 1)]
