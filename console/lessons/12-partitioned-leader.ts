@@ -11,6 +11,7 @@ const green = { version: 2, summary: 'color: green' };
 
 const isOldLeaderCutOff = condition(
   (cluster) =>
+    cluster.isLeaderActive &&
     cluster.members.some(
       ({ name }) =>
         cluster.stateOf(name) === 'cut off' &&

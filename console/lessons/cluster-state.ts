@@ -98,6 +98,11 @@ export class ClusterState {
     return this.members.every(({ name }) => this.#membersWithLeader.has(name));
   }
 
+  /** False if the latest leader has stepped down, and no other has been elected yet. */
+  get isLeaderActive(): boolean {
+    return this.#membersWithLeader.has(this.leader.name);
+  }
+
   objectOf(name: ObjectName): StoredObject {
     return this.objects.get(name) ?? neverStored;
   }
