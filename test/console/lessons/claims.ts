@@ -78,7 +78,7 @@ export const claims: Readonly<Record<number, readonly Claim[]>> = {
   ],
   3: [
     isNew('configmaps/price'),
-    all(/resourceVersion: "\d+"|^$/, isNew('configmaps/price')),
+    all(/resourceVersion: "\d+"/, isNew('configmaps/price')),
     holds('configmaps/price', '"apple":"2"'),
     all(/Conflict/, holds('configmaps/price', '"apple":"2"')),
     all(/replaced/, holds('configmaps/price', '"apple":"3"')),

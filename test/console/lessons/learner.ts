@@ -76,6 +76,9 @@ export class Learner {
     await this.#enter({ command: line, keepsRunning });
     await this.#playground.wait(eventsDelayMs);
     await this.#playground.clock.runUntil(() => !progress.isUnderway, resultTimeoutMs);
+    // The claims are about the command's output, even if it went to a file.
+    const outputFile = / > (\S+\.yaml)$/.exec(line)?.[1];
+    if (outputFile !== undefined) await this.#enter({ command: `cat ${outputFile}` });
     for (const number of this.#unchecked.splice(0)) {
       const [output, secondOutput] = this.#outputs;
       const world = await this.#playground.finish(readWorld(this.#playground.supervisor.members));
