@@ -43,10 +43,11 @@ export class LessonFollower {
   }
 
   #updateCluster(event: ConsoleEvent): void {
-    // The console discards the events from before a restore.
+    // The console discards the events from before a restore, after which the terms start again.
     if (event.type === 'restored') {
       this.cluster.objects.clear();
       this.cluster.snapshotRevision = 0;
+      this.cluster.leader = { name: '', term: 0 };
     }
     this.cluster.handleEvent(event);
   }
