@@ -90,6 +90,8 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
     await sleep(1000);
     const follower = new LessonFollower(lesson, stream.events, index);
     follower.addListedKeys(await viewer.json('/keys'));
+    // A member that the set-up has healed may still be starting. The page then waits for it too.
+    await until(() => follower.progress.differences.length === 0).catch(() => undefined);
     expect(follower.progress.differences).toEqual([]);
     await learn.run(step.command);
     if (isTyped(step)) follower.confirmTyped();
