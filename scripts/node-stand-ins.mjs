@@ -88,6 +88,9 @@ const nodeOnlyFiles = [
   'apiserver/http/response/write-response',
 ];
 
+/** The playground runs this file, which must see that `node:zlib` lacks a function. */
+const checksumFile = 'store/backend/crc32c.ts';
+
 /** The server loads these on demand, for sockets and data directories. Leaving them out saves space. */
 const omittedModules =
   /\/(?:etcd-api\.js|check-encryption\.js|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
@@ -109,8 +112,7 @@ export const nodeStandIns = {
       if (importer.startsWith('playground/node/') && !name.startsWith('node:')) return undefined;
       if (kind === 'entry-point') return undefined;
       if (!isBuiltin(name) && !nodeOnlyPackages.test(name) && name !== 'express') return undefined;
-      if (nodeOnlyFiles.some((prefix) => importer.startsWith(prefix)) && !isComplete(name))
-        return { path: name, namespace: 'node-only' };
+      if (isNodeOnly(importer) && !isComplete(name)) return { path: name, namespace: 'node-only' };
       // esbuild reports an export that the stand-in lacks, with the importer's file and line.
       if (existsSync(standInOf(name))) return { path: standInOf(name) };
       const text = `${importer} imports ${name}, which a browser does not have. Pass it in through the host, add a stand-in to playground/node/, or list the file in scripts/node-stand-ins.mjs if the playground never runs it.`;
@@ -126,6 +128,9 @@ export const nodeStandIns = {
     });
   },
 };
+
+const isNodeOnly = (/** @type {string} */ file) =>
+  file !== checksumFile && nodeOnlyFiles.some((prefix) => file.startsWith(prefix));
 
 /** These stand-ins have a default export, which a wrapper would hide. */
 const isComplete = (/** @type {string} */ name) => name === 'node:assert/strict';

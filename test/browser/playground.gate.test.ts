@@ -33,6 +33,14 @@ describeWithBrowser('the playground', (executablePath) => {
     await ui.expectOutput(`version ${revision};`);
   });
 
+  it('restores a snapshot', async () => {
+    await ui.run('kubectl create configmap saved && frontdesk snapshot save backup.db');
+    await ui.run('kubectl delete configmap saved && frontdesk learn restore backup.db');
+    await ui.expectOutput('Restored backup.db');
+    await ui.run("kubectl get configmap saved -o jsonpath='found {.metadata.name};'");
+    await ui.expectOutput('found saved;');
+  });
+
   it('shows markup in a link, a name and a value as text, and runs nothing from the link', async () => {
     const markup = '<img src=x onerror=document.title=1>';
     const role = `apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: "${markup}"\n`;
