@@ -34,6 +34,8 @@ export class AppState {
   scheduler = new PlaybackScheduler(new EventStore());
   readonly hello = signal<Hello | undefined>(undefined);
   readonly isConnected = signal(false);
+  /** True until the view of the page's link is shown. The URL must keep the link meanwhile. */
+  isLinkPending = false;
   /** Why the server has refused the event stream, after which the browser does not reconnect. */
   readonly refusal = signal<string | undefined>(undefined);
   readonly controls = new Controls();

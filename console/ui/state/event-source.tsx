@@ -24,8 +24,9 @@ export function connectEventSource(
   source.addEventListener('hello', (event: MessageEvent<string>) => {
     // Safe because the server shares these types.
     const hello = JSON.parse(event.data) as Hello;
-    // The URL follows the view, so the link is saved now and restored after the replay.
+    // The link can be restored only after the replay.
     link = readLink();
+    app.isLinkPending = true;
     app.begin(hello);
     lessons.begin(hello);
     app.isConnected.value = true;
@@ -46,6 +47,7 @@ export function connectEventSource(
     void loadKeys(app).then((listed) => {
       lessons.finishReplay(listed?.keys.flat() ?? []);
       restoreFromUrl(app, link);
+      app.isLinkPending = false;
     });
   });
   source.addEventListener('error', () => {

@@ -56,7 +56,7 @@ export function createUrlUpdater(app: AppState, lessons: LessonsState): (at: num
   let lastFragment = location.hash;
   let nextUpdateAt = 0;
   return (at) => {
-    if (at < nextUpdateAt || !app.isConnected.value) return;
+    if (at < nextUpdateAt || !app.isConnected.value || app.isLinkPending) return;
     // While the lab is open, the fragment holds its state.
     if (isLabLink(location.hash)) return;
     nextUpdateAt = at + updateIntervalMs;
