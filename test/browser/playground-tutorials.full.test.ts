@@ -119,6 +119,8 @@ describeWithBrowser('tutorials in the playground', (executablePath) => {
 
   it("draws etcdctl's calls, and a member that is cut off serves a stale read", async () => {
     await ui.open();
+    // The page remembers the speed of the earlier tests, at which it shows no captions.
+    await ui.console.setSpeed('Narrated');
     await ui.button('Show one').click();
     const caption = (text: string | RegExp) =>
       ui.page.locator('#console').getByText(text).filter({ visible: true }).first();
