@@ -92,10 +92,10 @@ export const claims: Readonly<Record<number, readonly Claim[]>> = {
     all(/shows now|already shows the live/, holds('configmaps/price', '"apple":"3"')),
   ],
   4: [
-    all(isSilent, isGone('configmaps/paint')),
+    all(/color: red/, isGone('configmaps/paint')),
     all(holds('configmaps/paint', '"manager":"ci"'), holds('configmaps/paint', 'f:color')),
     all(/serverside-applied/, isNew('configmaps/paint')),
-    isSilent,
+    /color: blue/,
     /conflict with "ci"/,
     all(
       holds('configmaps/paint', '"color":"blue"'),
