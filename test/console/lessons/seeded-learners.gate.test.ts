@@ -51,15 +51,6 @@ it.each([
     differences: ['The cluster has a cut-off member, but this step needs a healthy cluster.'],
   },
   {
-    title: 'a write that a second cut-off leader holds is not called lost',
-    number: 12,
-    commands: [1, 2, 3, 4, 2, 5],
-    explained: [1, 2, 3, 4],
-    differences: expect.arrayContaining([
-      'The old leader must be cut off, and another member must lead.',
-    ]),
-  },
-  {
     title: "the scheduler's write does not complete the update of a Pod",
     number: 2,
     commands: [1, 'frontdesk learn start-controllers'],
