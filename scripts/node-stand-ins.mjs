@@ -88,7 +88,10 @@ const nodeOnlyFiles = [
   'apiserver/http/response/write-response',
 ];
 
-/** The playground runs this file, which must see that `node:zlib` lacks a function. */
+/**
+ * The playground runs this file, although its directory is listed above. The file uses a portable
+ * checksum if `node:zlib` has no `crc32c`, so it must not get a stand-in that throws.
+ */
 const checksumFile = 'store/backend/crc32c.ts';
 
 /** The server loads these on demand, for sockets and data directories. Leaving them out saves space. */

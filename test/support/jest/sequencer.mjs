@@ -20,9 +20,10 @@ const spread = (tests, end) =>
 export default class SlowestFirst extends Sequencer {
   sort(tests) {
     const sorted = super.sort(tests.filter(({ path }) => !hasPassed(path)));
-    const slowTests = sorted
-      .filter(({ path }) => slow.test(path))
-      .sort((a, b) => Number(slowest.test(b.path)) - Number(slowest.test(a.path)));
+    const slowTests = [
+      ...sorted.filter(({ path }) => slowest.test(path)),
+      ...sorted.filter(({ path }) => slow.test(path) && !slowest.test(path)),
+    ];
     const otherTests = sorted.filter(({ path }) => !slow.test(path));
     // Slow files often wait for timers and elections, so others between them keep the cores busy.
     return [...spread(slowTests, slowFilesShare), ...spread(otherTests, 1)]
