@@ -4,7 +4,7 @@ import { explainIncompleteInput } from '../../../cli/client/incomplete-input.js'
 const configMap = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 
 const candidate = {
-  resource: { apiVersion: 'v1', kind: 'ConfigMap' },
+  resource: { groupVersion: 'v1', singular: 'configmap' },
   object: { kind: 'ConfigMap', metadata: { name: 'web' } },
 };
 
