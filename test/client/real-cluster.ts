@@ -21,7 +21,7 @@ export const describeWithRealCluster = describeNeeding(
   existsSync(kubeProgram('kube-apiserver')),
 );
 
-export async function startRealCluster() {
+export async function startRealCluster(extraFlags = {}) {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-client-'));
   const certificates = new EnvtestCertificates(join(directory, 'certificates'));
   await certificates.write();
@@ -32,7 +32,7 @@ export async function startRealCluster() {
       resolve(restartServer);
       return new Promise((resolveUse) => (release = resolveUse));
     };
-    const flags = { 'authorization-mode': 'RBAC' };
+    const flags = { 'authorization-mode': 'RBAC', ...extraFlags };
     ended = withRealApiServer(kubeProgram('kube-apiserver'), etcd, certificates, use, flags)
       .catch(reject)
       .finally(() => Promise.all([etcd.stop(), rm(directory, { recursive: true })]));

@@ -19,7 +19,9 @@ describeWithRealCluster('on kube-apiserver', () => {
     },
   };
   beforeAll(async () => {
-    cluster = await startRealCluster();
+    // kube-apiserver first tries an update on its cached object. If that one is stale, the response
+    // also has the warnings of the discarded attempt.
+    cluster = await startRealCluster({ 'watch-cache': 'false' });
     await cluster.client.create(widgetCrd());
     await until(async () => (await cli.run('explain', 'widgets')).code === 0);
   }, 120_000);
