@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { Random } from '../../store-simulation/random.js';
 
 const script = fileURLToPath(import.meta.url);
 
@@ -14,12 +15,16 @@ export async function runLearners(runs: readonly string[]): Promise<string> {
 }
 
 if (process.argv[1] === script) {
+  // The seed also decides the members' election timeouts.
+  let random = new Random(0);
+  Math.random = () => random.next();
   const { lessons } = await import('../../../console/lessons/lessons.js');
   const { Learner } = await import('./learner.js');
   const { takeLesson } = await import('./seeded-learners.js');
   let report = '';
   for (const run of process.argv.slice(2)) {
     const [number, seed] = run.split(':').map(Number);
+    random = new Random(seed);
     await Learner.use((learner) => takeLesson(learner, lessons[number - 1], seed)).catch(
       (error) => (report += `=== ${run}: ${error.message}\n`),
     );
