@@ -28,9 +28,9 @@ export const leaderElection: Lesson = {
       },
     },
     {
-      instruction: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}). If that takes too long, the write is repeated.`,
+      instruction: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}). If that takes too long, the write is repeated after a pause. \`cm\` is short for \`configmap\`.`,
       command:
-        'frontdesk learn kill leader && kubectl create configmap after || kubectl create configmap after',
+        "frontdesk learn kill leader && kubectl create cm after || eval 'sleep 3; kubectl create cm after'",
       requires: [isAbsent('configmaps/after')],
       result: [
         became('down', 'leader'),
