@@ -11,6 +11,7 @@ import {
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import { getOrCompute } from '../../../runtime/collections/collections.js';
 import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { portablePath } from '../files/root.js';
@@ -21,6 +22,7 @@ import { MissingSource, NotRendered, RemoteSource } from '../model/not-rendered.
 import type { Target } from '../model/rendering.js';
 import type { GitSource, Location, SourceResolver } from '../model/source-resolver.js';
 import { digestOfFiles } from '../overlay/build-inputs.js';
+import { expandArtifacts, findCommonRoot, type GeneratedArtifact } from './artifact-generator.js';
 import { targetOf } from './flux-references.js';
 
 export const isFluxSource = (object: KubeObject): boolean =>
@@ -93,7 +95,7 @@ function findArtifact(
 ): Artifact {
   const target = targetOf(reference, referrer);
   const { kind, name } = target;
-  if (kind === 'ExternalArtifact') return findGeneratedArtifact(name, target.namespace, context);
+  if (kind === 'ExternalArtifact') return findGeneratedArtifact(target, context);
   const source = context.manifests.findManifest(target);
   const directory = findLocalSource(target, context);
   if (directory !== undefined) return toLocalArtifact(directory, source, context);
@@ -155,70 +157,72 @@ const findPinnedRevision = (ref: JsonObject | undefined): string =>
  * the layout of one source directory, as `@repo/apps/base/**` to `@artifact/base/` does. That
  * directory, here `apps`, is the artifact's root, and can be read in place of the artifact.
  */
-function findGeneratedArtifact(
-  name: string,
-  namespace: string | undefined,
-  context: DeliveryContext,
-): Artifact {
-  const artifactOf = (generator: KubeObject): JsonObject | undefined =>
-    getObjects(generator, 'spec', 'artifacts').find((it) => it['name'] === name);
-  const generator = context.manifests
-    .listCurrentManifests()
-    .findLast(
-      (it) =>
-        it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
-    );
-  if (generator === undefined) throw new MissingSource('ExternalArtifact', name);
-  const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
-  const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
-  if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')
-    throw new NotRendered(
-      `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
-    );
-  const artifact = findArtifact(source, generator, context);
+function findGeneratedArtifact(target: Target, context: DeliveryContext): Artifact {
+  const { artifacts, failure } = listGeneratedArtifacts(context);
+  const generated = artifacts.findLast(
+    ({ name, namespace }) => name === target.name && namespace === target.namespace,
+  );
+  if (generated === undefined) throw failure ?? new MissingSource(target.kind, target.name);
+  const { generator, copies } = generated;
+  const root = findCommonRoot(copies);
+  if (root === undefined) throw rearrangesFiles(generator);
+  const artifact = findArtifact(findGeneratorSource(generator, root.alias), generator, context);
   return { ...artifact, prefix: posix.join(artifact.prefix, root.directory) };
 }
 
+const rearrangesFiles = ({ metadata: { name = '' } }: KubeObject): NotRendered =>
+  new NotRendered(`ArtifactGenerator ${name} rearranges its files`);
+
+function findGeneratorSource(generator: KubeObject, alias: string | undefined): JsonObject {
+  const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === alias);
+  if (source === undefined || source['kind'] === 'ExternalArtifact')
+    throw rearrangesFiles(generator);
+  return source;
+}
+
+/** Keeps each delivery from searching the directories of a `pathPattern` again. */
+const expansions = new WeakMap<SourceResolver, WeakMap<KubeObject, GeneratedArtifact[]>>();
+
+/**
+ * Returns the artifacts of all ArtifactGenerators. With `failure`, there may be more, because a
+ * `pathPattern` names a source that cannot be read.
+ */
+export function listGeneratedArtifacts(context: DeliveryContext): {
+  artifacts: GeneratedArtifact[];
+  failure: NotRendered | undefined;
+} {
+  const expand = (generator: KubeObject): GeneratedArtifact[] =>
+    expandArtifacts(generator, (alias, directory) => {
+      const source = findGeneratorSource(generator, alias);
+      return locateInSource(source, directory, generator, context).path;
+    });
+  const byGenerator = getOrCompute(expansions, context.repository, () => new WeakMap());
+  const generators = context.manifests
+    .listCurrentManifests()
+    .filter(({ kind }) => kind === 'ArtifactGenerator');
+  let failure: NotRendered | undefined;
+  const artifacts = generators.flatMap((generator) => {
+    try {
+      return getOrCompute(byGenerator, generator, () => expand(generator));
+    } catch (error) {
+      if (!(error instanceof NotRendered)) throw error;
+      failure = error;
+      return [];
+    }
+  });
+  return { artifacts, failure };
+}
+
 /** Returns the paths from which an ArtifactGenerator fills the source of a Kustomization. */
-export function listCopiedPaths(kustomization: KubeObject, manifests: KnownManifests): string[] {
+export function listCopiedPaths(kustomization: KubeObject, context: DeliveryContext): string[] {
   const reference = getObject(kustomization, 'spec', 'sourceRef');
   if (reference?.['kind'] !== 'ExternalArtifact') return [];
-  const copies = manifests
-    .listManifestsOf('ArtifactGenerator')
-    .flatMap((generator) => getObjects(generator, 'spec', 'artifacts'))
+  const { artifacts } = listGeneratedArtifacts(context);
+  const copies = artifacts
     .filter(({ name }) => name === reference['name'])
-    .flatMap((artifact) => getObjects(artifact, 'copy'));
+    .flatMap((it) => it.copies);
   // `@repo/apps/*.yaml` gives `/apps/`.
   return copies.map((copy) => getString(copy, 'from').replaceAll(/^@[^/]*|[^/]*[*?[{].*/g, ''));
-}
-
-/**
- * Returns the root on which all copies agree, if there is one. The root `repo/apps` means the
- * directory `apps` in the source that has the alias `repo`.
- */
-function findCommonRoot(copies: readonly JsonObject[]) {
-  const [root, ...otherRoots] = copies.map(rootOfCopy);
-  if (root === undefined || otherRoots.some((other) => other !== root)) return undefined;
-  const [alias, ...segments] = root.split('/');
-  return { alias, directory: segments.join('/') };
-}
-
-/**
- * Returns the directory that a `copy` operation turns into the artifact's root. There is none if it
- * moves or excludes files.
- */
-function rootOfCopy(copy: JsonObject): string | undefined {
-  if (isSet(copy, 'exclude')) return undefined;
-  // Only the copy of a whole directory matches: `@repo/apps/base/**` gives `repo/apps/base/`.
-  const [, from, glob] = /^@([^*]*\/)(\*\*)?$/.exec(getString(copy, 'from')) ?? [];
-  if (from === undefined) return undefined;
-  // `@artifact/base/` gives `/base/`.
-  const to = getString(copy, 'to').replace(/^@artifact/, '');
-  // Without `**`, the directory lands below `to`. If that is its own path, Flux's search finds it there.
-  const keepsLayout = glob === undefined ? to === from.slice(from.indexOf('/')) : from.endsWith(to);
-  if (!keepsLayout) return undefined;
-  // `repo/apps/base/` without the final `/base/` is the root, `repo/apps`.
-  return from.slice(0, from.length - to.length);
 }
 
 /** Flux joins a path to its source with SecureJoin, so that `../apps` means `apps`. */

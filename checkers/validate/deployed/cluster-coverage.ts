@@ -40,7 +40,7 @@ export class ClusterCoverage {
     // A copied path may be relative to any of `sourceRoots`: the repository root, or the directory
     // that is published as an OCI artifact.
     for (const { manifest } of deliveries.filter(isUnrendered))
-      for (const path of listCopiedPaths(manifest, context.manifests))
+      for (const path of listCopiedPaths(manifest, context))
         for (const root of this.#survey.gitOps.sourceRoots) this.#copiedPaths.add(join(root, path));
   }
 

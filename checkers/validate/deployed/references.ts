@@ -27,6 +27,7 @@ import { closureOf, getOrCompute, uniqueBy } from '../../../runtime/collections/
 import { describeObject } from '../../report.js';
 import { findStrings, readText } from '../../repository/files/source-files.js';
 import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-references.js';
+import { listGeneratedArtifacts } from '../../repository/flux/flux-sources.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { referenceField } from '../../repository/model/delivery-fields.js';
 import type { Delivery } from '../../repository/model/delivery.js';
@@ -84,12 +85,6 @@ const creators = [
     namesIn: (it: KubeObject) => [getString(it, 'spec', 'target', 'name') || it.metadata.name],
   },
   { kind: 'SealedSecret', creates: 'Secret', namesIn: (it: KubeObject) => [it.metadata.name] },
-  {
-    kind: 'ArtifactGenerator',
-    creates: 'ExternalArtifact',
-    namesIn: (it: KubeObject) =>
-      getObjects(it, 'spec', 'artifacts').map((artifact) => getString(artifact, 'name')),
-  },
 ];
 
 export const checkReferences = (delivery: Delivery, cluster: Cluster): Problem[] => [
@@ -145,6 +140,9 @@ function listExisting(kind: string, { context, impliedNames }: ClusterObjects): 
     for (const object of context.manifests.listManifestsOf(origin.kind))
       for (const name of origin.namesIn(object))
         existing.push({ kind, namespace: object.metadata.namespace, name: name ?? '' });
+  if (kind === 'ExternalArtifact')
+    for (const { namespace, name } of listGeneratedArtifacts(context).artifacts)
+      existing.push({ kind, namespace, name });
   if (impliedKinds.includes(kind))
     for (const implied of impliedNames)
       existing.push({ kind, namespace: posix.dirname(implied), name: posix.basename(implied) });

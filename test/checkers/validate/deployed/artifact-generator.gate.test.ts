@@ -1,0 +1,95 @@
+import { expect, it } from '@jest/globals';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { check, edit } from '../check.js';
+
+putProgramsOnPath();
+
+const [generator, delivery, pod] = [
+  'prod/generator.yaml',
+  'prod/web.yaml',
+  'apps/shop/Web/pod.yaml',
+];
+const kustomization = (metadata, sourceRef, path) => `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {${metadata}}
+spec:
+  sourceRef: {${sourceRef}}
+  path: ${path}
+`;
+const fleet = {
+  '.git/config': '[remote "origin"]\nurl = https://git.example.com/acme/fleet',
+  'prod/flux-system/gotk-sync.yaml': kustomization(
+    'name: flux-system, namespace: flux-system',
+    'kind: GitRepository, name: flux-system',
+    './prod',
+  ),
+  [generator]: `apiVersion: source.extensions.fluxcd.io/v1beta1
+kind: ArtifactGenerator
+metadata: {name: apps, namespace: flux-system}
+spec:
+  sources: [{alias: repo, kind: GitRepository, name: flux-system}]
+  pathPattern: '@repo/apps/{team}/{app}'
+  artifacts:
+    - name: 'app-{app}'
+      namespace: '{team}'
+      copy: [{from: '@repo/apps/{team}/{app}/**', to: '@artifact/'}]
+`,
+  [delivery]: kustomization(
+    'name: web, namespace: shop',
+    'kind: ExternalArtifact, name: app-web',
+    './',
+  ),
+  'apps/README.md': 'Each team has a directory.',
+  [pod]: `apiVersion: v1
+kind: Pod
+metadata: {name: web, namespace: shop}
+spec: {containers: [{name: web, image: web}]}
+`,
+};
+
+it('finds the artifact of a directory that matches a pathPattern', async () => {
+  useFiles(fleet);
+  expect(await check()).toEqual([]);
+  expect(await check({ paths: delivery })).toEqual([]);
+});
+
+it('checks what a Kustomization delivers from that artifact', async () => {
+  useFiles(edit(fleet, pod, ', namespace: shop', ''));
+  expect(await check()).toEqual([`${pod}:3 missing-field`]);
+});
+
+it.each([
+  ['a name', 'name: app-web', 'name: app-database'],
+  ['a namespace', 'namespace: shop', 'namespace: billing'],
+])('reports %s that no directory gives', async (_, from, to) => {
+  useFiles(edit(fleet, delivery, from, to));
+  expect(await check()).toEqual([`${delivery}:5 missing-reference`]);
+});
+
+it('finds an artifact in another namespace without a pathPattern', async () => {
+  const text = fleet[generator]
+    .replace(/ +pathPattern.*\n/, '')
+    .replace('app-{app}', 'app-web')
+    .replace('{app}', 'Web')
+    .replaceAll('{team}', 'shop');
+  useFiles({ ...fleet, [generator]: text });
+  expect(await check()).toEqual([]);
+});
+
+it('only warns of a reference if the pathPattern is for another repository', async () => {
+  useFiles({
+    ...edit(fleet, generator, 'name: flux-system}]', 'name: other}]'),
+    'prod/other.yaml': `apiVersion: source.toolkit.fluxcd.io/v1
+kind: GitRepository
+metadata: {name: other, namespace: flux-system}
+spec: {url: 'https://git.example.com/acme/other'}
+`,
+  });
+  expect(await check()).toEqual([`${delivery}:5 missing-reference warning`]);
+});
+
+it('reports a pathPattern whose directory is a file', async () => {
+  useFiles(edit(fleet, generator, '@repo/apps/', '@repo/apps/README.md/'));
+  expect(await check()).toEqual([`${delivery}:5 missing-reference`]);
+});
