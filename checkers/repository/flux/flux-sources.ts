@@ -18,12 +18,17 @@ import { portablePath } from '../files/root.js';
 import { isSameUrl, ownerAndName } from '../model/checkout.js';
 import type { DeliveryContext } from '../model/delivery.js';
 import type { KnownManifests } from '../model/known-manifests.js';
-import { MissingSource, NotRendered, RemoteSource } from '../model/not-rendered.js';
+import { MissingSource, NotRendered, Pinned, RemoteSource } from '../model/not-rendered.js';
 import type { Target } from '../model/rendering.js';
 import type { GitSource, Location, SourceResolver } from '../model/source-resolver.js';
 import { digestOfFiles } from '../overlay/build-inputs.js';
-import { expandArtifacts, findCommonRoot, type GeneratedArtifact } from './artifact-generator.js';
 import { targetOf } from './flux-references.js';
+import {
+  expandArtifacts,
+  findArtifactFor,
+  findCommonRoot,
+  type GeneratedArtifact,
+} from './generated-artifacts.js';
 
 export const isFluxSource = (object: KubeObject): boolean =>
   groupKindOf(object).group === 'source.toolkit.fluxcd.io';
@@ -158,12 +163,10 @@ const findPinnedRevision = (ref: JsonObject | undefined): string =>
  * directory, here `apps`, is the artifact's root, and can be read in place of the artifact.
  */
 function findGeneratedArtifact(target: Target, context: DeliveryContext): Artifact {
-  const { artifacts, failure } = listGeneratedArtifacts(context);
-  const generated = artifacts.findLast(
-    ({ name, namespace }) => name === target.name && namespace === target.namespace,
-  );
-  if (generated === undefined) throw failure ?? new MissingSource(target.kind, target.name);
-  const { generator, copies } = generated;
+  const generated = findArtifactFor(target, listGeneratedArtifacts(context));
+  if (generated === undefined) throw new MissingSource(target.kind, target.name);
+  const { generator, copies, failure } = generated;
+  if (failure !== undefined) throw failure;
   const root = findCommonRoot(copies);
   if (root === undefined) throw rearrangesFiles(generator);
   const artifact = findArtifact(findGeneratorSource(generator, root.alias), generator, context);
@@ -180,47 +183,33 @@ function findGeneratorSource(generator: KubeObject, alias: string | undefined): 
   return source;
 }
 
-/** Keeps each delivery from searching the directories of a `pathPattern` again. */
+/** The artifacts of each generator, cached so that its directories are searched once. */
 const expansions = new WeakMap<SourceResolver, WeakMap<KubeObject, GeneratedArtifact[]>>();
 
-/**
- * Returns the artifacts of all ArtifactGenerators. With `failure`, there may be more, because a
- * `pathPattern` names a source that cannot be read.
- */
-export function listGeneratedArtifacts(context: DeliveryContext): {
-  artifacts: GeneratedArtifact[];
-  failure: NotRendered | undefined;
-} {
+/** Returns the artifacts of all ArtifactGenerators. */
+export function listGeneratedArtifacts(context: DeliveryContext): GeneratedArtifact[] {
   const expand = (generator: KubeObject): GeneratedArtifact[] =>
     expandArtifacts(generator, (alias, directory) => {
       const source = findGeneratorSource(generator, alias);
-      return locateInSource(source, directory, generator, context).path;
+      const { path, isPinned } = locateInSource(source, directory, generator, context);
+      // The tag may have directories that the work tree lacks.
+      if (isPinned === true) throw new Pinned();
+      return path;
     });
   const byGenerator = getOrCompute(expansions, context.repository, () => new WeakMap());
-  const generators = context.manifests
-    .listCurrentManifests()
-    .filter(({ kind }) => kind === 'ArtifactGenerator');
-  let failure: NotRendered | undefined;
-  const artifacts = generators.flatMap((generator) => {
-    try {
-      return getOrCompute(byGenerator, generator, () => expand(generator));
-    } catch (error) {
-      if (!(error instanceof NotRendered)) throw error;
-      failure = error;
-      return [];
-    }
+  return context.manifests.listCurrentManifestsOf('ArtifactGenerator').flatMap((generator) => {
+    const artifacts = byGenerator.get(generator) ?? expand(generator);
+    // A later delivery may still supply a source that is missing now.
+    if (artifacts[0]?.failure === undefined) byGenerator.set(generator, artifacts);
+    return artifacts;
   });
-  return { artifacts, failure };
 }
 
 /** Returns the paths from which an ArtifactGenerator fills the source of a Kustomization. */
 export function listCopiedPaths(kustomization: KubeObject, context: DeliveryContext): string[] {
-  const reference = getObject(kustomization, 'spec', 'sourceRef');
-  if (reference?.['kind'] !== 'ExternalArtifact') return [];
-  const { artifacts } = listGeneratedArtifacts(context);
-  const copies = artifacts
-    .filter(({ name }) => name === reference['name'])
-    .flatMap((it) => it.copies);
+  const target = targetOf(getObject(kustomization, 'spec', 'sourceRef'), kustomization);
+  if (target.kind !== 'ExternalArtifact') return [];
+  const copies = findArtifactFor(target, listGeneratedArtifacts(context))?.copies ?? [];
   // `@repo/apps/*.yaml` gives `/apps/`.
   return copies.map((copy) => getString(copy, 'from').replaceAll(/^@[^/]*|[^/]*[*?[{].*/g, ''));
 }

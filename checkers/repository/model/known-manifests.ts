@@ -20,7 +20,7 @@ export class KnownManifests {
   /** The same origins in the same order, by a key such as `Deployment/web`. */
   readonly #byName = new Map<string, Origin[]>();
 
-  readonly #byKind = new Map<string, KubeObject[]>();
+  readonly #byKind = new Map<string, Origin[]>();
 
   /** A later manifest of an object takes the place of an earlier one, as it does in the cluster. */
   add(manifest: KubeObject, position: Position | undefined, defaultNamespace = 'default'): void {
@@ -28,7 +28,7 @@ export class KnownManifests {
     const metadata = { ...manifest.metadata, namespace: namespace || defaultNamespace };
     const origin = { manifest: { ...manifest, metadata }, position };
     this.#all.push(origin);
-    append(this.#byKind, manifest.kind, origin.manifest);
+    append(this.#byKind, manifest.kind, origin);
     append(this.#byName, `${manifest.kind}/${name}`, origin);
   }
 
@@ -44,7 +44,7 @@ export class KnownManifests {
 
   /** Like `listManifests`, for one kind of any API group. */
   listManifestsOf(kind: string): readonly KubeObject[] {
-    return this.#byKind.get(kind) ?? [];
+    return (this.#byKind.get(kind) ?? []).map(({ manifest }) => manifest);
   }
 
   /** Marks the manifests between two values of `count`. They still give the source of a finding. */
@@ -55,6 +55,12 @@ export class KnownManifests {
   /** Returns the manifests of `-f` and of the version that is being installed. */
   listCurrentManifests(): KubeObject[] {
     return this.#all.filter(({ isSuperseded }) => !isSuperseded).map(({ manifest }) => manifest);
+  }
+
+  /** Like `listCurrentManifests`, for one kind of any API group. */
+  listCurrentManifestsOf(kind: string): KubeObject[] {
+    const origins = this.#byKind.get(kind) ?? [];
+    return origins.filter(({ isSuperseded }) => !isSuperseded).map(({ manifest }) => manifest);
   }
 
   /** Finds one of the current manifests. */

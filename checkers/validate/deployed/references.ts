@@ -28,6 +28,7 @@ import { describeObject } from '../../report.js';
 import { findStrings, readText } from '../../repository/files/source-files.js';
 import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-references.js';
 import { listGeneratedArtifacts } from '../../repository/flux/flux-sources.js';
+import { findArtifactFor } from '../../repository/flux/generated-artifacts.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import { referenceField } from '../../repository/model/delivery-fields.js';
 import type { Delivery } from '../../repository/model/delivery.js';
@@ -97,8 +98,12 @@ function listMissing(delivery: Delivery, cluster: ClusterObjects): Reference[] {
   // An object whose name has an unknown variable, such as `db-${ENV}`, may be any target.
   const mayEqual = (existing = '', wanted = ''): boolean =>
     existing === wanted || hasUnknownVariable(existing);
+  const mayBeGenerated = (target: Target): boolean =>
+    target.kind === 'ExternalArtifact' &&
+    findArtifactFor(target, listGeneratedArtifacts(cluster.context)) !== undefined;
   const mayExist = (target: Target): boolean =>
     cluster.context.manifests.findManifest(target) !== undefined ||
+    mayBeGenerated(target) ||
     listExisting(target.kind, cluster).some(
       (it) => mayEqual(it.name, target.name) && mayEqual(it.namespace, target.namespace),
     );
@@ -141,8 +146,8 @@ function listExisting(kind: string, { context, impliedNames }: ClusterObjects): 
       for (const name of origin.namesIn(object))
         existing.push({ kind, namespace: object.metadata.namespace, name: name ?? '' });
   if (kind === 'ExternalArtifact')
-    for (const { namespace, name } of listGeneratedArtifacts(context).artifacts)
-      existing.push({ kind, namespace, name });
+    for (const { namespace, name, failure } of listGeneratedArtifacts(context))
+      if (failure === undefined) existing.push({ kind, namespace, name });
   if (impliedKinds.includes(kind))
     for (const implied of impliedNames)
       existing.push({ kind, namespace: posix.dirname(implied), name: posix.basename(implied) });
@@ -340,9 +345,12 @@ export function hasAffectedReferences(
 ): boolean {
   // The former names are unknown, so any affected object of the target's kind counts as renamed.
   // A renamed ConfigMap or Secret is not detected here.
+  const isKindAffected = (kind: string): boolean =>
+    cluster.context.manifests.listManifestsOf(kind).some((it) => provenance.isAffected(it));
   const mayBeRenamed = ({ target }: Reference): boolean =>
     !isConfigMapOrSecret(target) &&
-    cluster.context.manifests.listManifestsOf(target.kind).some((it) => provenance.isAffected(it));
+    (isKindAffected(target.kind) ||
+      (target.kind === 'ExternalArtifact' && isKindAffected('ArtifactGenerator')));
   return (
     provenance.isAffected(delivery.manifest) || listMissing(delivery, cluster).some(mayBeRenamed)
   );

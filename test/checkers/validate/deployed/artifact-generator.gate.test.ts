@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { useFiles } from '../../../support/use-files.js';
 import { putProgramsOnPath } from '../../try/programs-on-path.js';
 import { check, edit } from '../check.js';
@@ -77,19 +77,41 @@ it('finds an artifact in another namespace without a pathPattern', async () => {
   expect(await check()).toEqual([]);
 });
 
-it('only warns of a reference if the pathPattern is for another repository', async () => {
-  useFiles({
+it('reports a reference to an artifact that the named generator has renamed', async () => {
+  useFiles(edit(fleet, generator, 'app-{app}', 'site-{app}'));
+  expect(await check({ paths: generator })).toEqual([`${delivery}:5 missing-reference`]);
+});
+
+it('finds no artifact if the pathPattern leads through a file', async () => {
+  useFiles(edit(fleet, generator, '@repo/apps/', '@repo/apps/README.md/'));
+  expect(await check()).toEqual([`${delivery}:5 missing-reference`]);
+});
+
+describe.each([
+  ['another repository', "url: 'https://git.example.com/acme/other'"],
+  ['a tag', "url: 'https://git.example.com/acme/fleet', ref: {tag: v1}"],
+])('a pathPattern for %s', (_, spec) => {
+  const files = {
     ...edit(fleet, generator, 'name: flux-system}]', 'name: other}]'),
     'prod/other.yaml': `apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository
 metadata: {name: other, namespace: flux-system}
-spec: {url: 'https://git.example.com/acme/other'}
+spec: {${spec}}
 `,
-  });
-  expect(await check()).toEqual([`${delivery}:5 missing-reference warning`]);
-});
+  };
 
-it('reports a pathPattern whose directory is a file', async () => {
-  useFiles(edit(fleet, generator, '@repo/apps/', '@repo/apps/README.md/'));
-  expect(await check()).toEqual([`${delivery}:5 missing-reference`]);
+  it('may yield any name that fits its template', async () => {
+    useFiles(edit(files, delivery, 'app-web', 'app-database'));
+    expect(await check()).toEqual([]);
+  });
+
+  it('yields no other name', async () => {
+    useFiles(edit(files, delivery, 'app-web', 'database'));
+    expect(await check()).toEqual([`${delivery}:5 missing-reference`]);
+  });
+
+  it('may deploy the files that it copies', async () => {
+    useFiles(edit(files, pod, ', image: web', ''));
+    expect(await check()).toEqual([`${pod}:4 missing-field`]);
+  });
 });

@@ -6,15 +6,22 @@ import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/fi
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { NotRendered } from '../model/not-rendered.js';
+import type { Target } from '../model/rendering.js';
 
 export interface GeneratedArtifact {
   readonly generator: KubeObject;
-  readonly namespace: string | undefined;
+  readonly namespace: string;
   readonly name: string;
   readonly copies: readonly JsonObject[];
+  /** Set if the source of `pathPattern` cannot be searched. The fields keep their placeholders. */
+  readonly failure?: NotRendered;
 }
 
-/** Returns the real path of a directory in the generator's source that has this alias. */
+/**
+ * Returns the real path of a directory in the generator's source that has this alias.
+ * @throws NotRendered
+ */
 type LocateDirectory = (alias: string, directory: string) => string;
 
 /** The text that each placeholder, such as `{app}`, stands for. */
@@ -22,16 +29,42 @@ type Captures = ReadonlyMap<string, string>;
 
 const placeholder = /\{\w+\}/g;
 
-/** With `pathPattern`, each artifact is a template for every directory that matches. */
+/** Returns the expression for a text with placeholders. It has a group for each of them. */
+const toRegExp = (template: string): RegExp =>
+  new RegExp(`^${template.split(placeholder).map(escapeRegExp).join('(.+)')}$`);
+
+/**
+ * With `pathPattern`, each artifact is a template for every directory that matches, as in
+ * source-watcher's buildArtifactRequests.
+ */
 export function expandArtifacts(
   generator: KubeObject,
   locateDirectory: LocateDirectory,
 ): GeneratedArtifact[] {
+  const fillAll = (captures: Captures): GeneratedArtifact[] =>
+    getObjects(generator, 'spec', 'artifacts').map((it) => fillArtifact(generator, it, captures));
   const pattern = getString(generator, 'spec', 'pathPattern');
-  const matches = pattern === '' ? [new Map()] : matchPathPattern(pattern, locateDirectory);
-  return matches.flatMap((captures) =>
-    getObjects(generator, 'spec', 'artifacts').map((it) => fillArtifact(generator, it, captures)),
-  );
+  if (pattern === '') return fillAll(new Map());
+  try {
+    return matchPathPattern(pattern, locateDirectory).flatMap(fillAll);
+  } catch (error) {
+    if (!(error instanceof NotRendered)) throw error;
+    return fillAll(new Map()).map((template) => ({ ...template, failure: error }));
+  }
+}
+
+/** Prefers an artifact that is known to exist to a template that may yield the target. */
+export function findArtifactFor(
+  { name, namespace = '' }: Target,
+  artifacts: readonly GeneratedArtifact[],
+): GeneratedArtifact | undefined {
+  const isTarget = (it: GeneratedArtifact): boolean =>
+    it.name === name && it.namespace === namespace;
+  const mayYieldTarget = (it: GeneratedArtifact): boolean =>
+    it.failure !== undefined &&
+    toRegExp(it.name).test(name) &&
+    toRegExp(it.namespace).test(namespace);
+  return artifacts.findLast(isTarget) ?? artifacts.findLast(mayYieldTarget);
 }
 
 /** A pattern looks like `@repo/apps/{app}/envs/{env}`. */
@@ -51,8 +84,7 @@ function matchDirectories(
 ): Captures[] {
   if (segment === undefined) return [captures];
   const placeholders = segment.match(placeholder) ?? [];
-  const literals = segment.split(placeholder).map(escapeRegExp);
-  const namePattern = new RegExp(`^${literals.join('(.+)')}$`);
+  const namePattern = toRegExp(segment);
   const entries = fallBackOnError([], () => readdirSync(directory, { withFileTypes: true }));
   return entries.flatMap((entry) => {
     const match = namePattern.exec(entry.name);
@@ -63,7 +95,7 @@ function matchDirectories(
   });
 }
 
-/** Flux lowercases a captured text in a name, and keeps its case in a path. */
+/** Flux lowercases a captured text in a name or a namespace, and keeps its case in a path. */
 function fillArtifact(
   generator: KubeObject,
   template: JsonObject,
@@ -75,7 +107,7 @@ function fillArtifact(
     text.replaceAll(placeholder, (name) => captures.get(name)?.toLowerCase() ?? name);
   return {
     generator,
-    namespace: fillName(getString(template, 'namespace')) || generator.metadata.namespace,
+    namespace: fillName(getString(template, 'namespace')) || (generator.metadata.namespace ?? ''),
     name: fillName(getString(template, 'name')),
     copies: getObjects(template, 'copy').map((copy) => ({
       ...copy,
@@ -89,7 +121,9 @@ function fillArtifact(
  * Returns the root on which all copies agree, if there is one. The root `repo/apps` means the
  * directory `apps` in the source that has the alias `repo`.
  */
-export function findCommonRoot(copies: readonly JsonObject[]) {
+export function findCommonRoot(
+  copies: readonly JsonObject[],
+): { alias: string | undefined; directory: string } | undefined {
   const [root, ...otherRoots] = copies.map(rootOfCopy);
   if (root === undefined || otherRoots.some((other) => other !== root)) return undefined;
   const [alias, ...segments] = root.split('/');
