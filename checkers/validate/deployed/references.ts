@@ -16,12 +16,7 @@
 // For a run on a few files, `hasAffectedReferences` decides whose references to check, and
 // `findSkippedSuppliers` decides which skipped kustomizations must be built after all.
 import { posix } from 'node:path';
-import {
-  getBool,
-  getObject,
-  getObjects,
-  getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
+import { getBool, getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { closureOf, getOrCompute, uniqueBy } from '../../../runtime/collections/collections.js';
 import { describeObject } from '../../report.js';
