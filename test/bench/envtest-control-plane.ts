@@ -19,11 +19,10 @@ const pollIntervalMs = 100;
 const maxPolls = 600;
 
 /** Repeats `attempt` at envtest's interval until it succeeds. */
-export async function poll(attempt: () => Promise<unknown>): Promise<void> {
+export async function poll<T>(attempt: () => Promise<T>): Promise<T> {
   for (let count = 1; ; count++) {
     try {
-      await attempt();
-      return;
+      return await attempt();
     } catch (error) {
       if (count === maxPolls) throw error;
       await sleep(pollIntervalMs);

@@ -74,7 +74,8 @@ async function startInformer(client: Http2Client, kind: string, count: number) {
   const path = collectionOf(kind);
   const { metadata } = await json(client, 'GET', `${path}?limit=500&resourceVersion=0`);
   const query = `watch=true&allowWatchBookmarks=true&resourceVersion=${metadata.resourceVersion}`;
-  const input = await client.watch(`${path}?${query}`);
+  // kube-apiserver responds with 429 until the kind's watch cache is ready, and client-go retries.
+  const input = await poll(() => client.watch(`${path}?${query}`));
   async function waitForDeletions(): Promise<void> {
     let remaining = count;
     for await (const line of createInterface({ input }))
