@@ -1,4 +1,11 @@
-import { controllersRun, exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.js';
+import {
+  condition,
+  controllersRun,
+  exists,
+  hasFaults,
+  hasThreeMembers,
+  isAbsent,
+} from './conditions.js';
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 import {
@@ -17,6 +24,12 @@ const steady = 'pods/steady';
 
 /** A Pod's second write assigns it to a node, and the third reports it running. */
 const isRunning = exists(steady, { version: 3 });
+
+/** `kubectl delete` also reads the Pod, and the console's watch can report the deletion after that. */
+const isUnchanged = condition(
+  (cluster) => !cluster.hasUnreportedWrite(steady),
+  `\`${steady}\` has just been changed.`,
+);
 
 export const isTheStoreHealthy: Lesson = {
   title: 'Is the store healthy?',
@@ -98,7 +111,7 @@ export const isTheStoreHealthy: Lesson = {
       instruction: 'Look at the Pod.',
       command: 'kubectl get pod steady',
       faults: [],
-      requires: [isRunning],
+      requires: [isRunning, isUnchanged],
       result: [responded(200, request('get', steady))],
       explanation: 'It is `Running`, with no restart.',
     },

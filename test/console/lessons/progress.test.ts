@@ -107,3 +107,19 @@ it('a watch starts at the revision of the ConfigMap, however that was created', 
   emit({ type: 'changed', revision: 7, changes });
   expect(line()).toContain('resourceVersion=7&');
 });
+
+it.each([
+  ['is done by a read of the running Pod', false, 10],
+  ['is not done by the read that waits for a deletion, which the watch reports late', true, 9],
+])('the last step of lesson 17 %s', (_, deletes, next) => {
+  const { emit, request, step } = open(17, 9);
+  const pod = { plural: 'pods', namespace: 'default', name: 'steady' };
+  const podKey = '/registry/pods/default/steady';
+  emit({ type: 'changed', revision: 7, changes: [{ key: podKey, type: 'put', version: 3 }] });
+  if (deletes) {
+    emit({ type: 'request', id: 'deletion', verb: 'delete', path: '', ...pod });
+    emit({ type: 'written', request: 'deletion', key: podKey, revision: 8 });
+  }
+  request(pod);
+  expect(step()).toBe(next);
+});
