@@ -36,7 +36,7 @@ export const wrongAttempts: Record<number, [command: string, unmet: string][]> =
     [`${watchMenu(999_999)}; ${correctDishes}`, 'No watch'],
     [`${watchMenu(0)}; ${patch('watcher', { dishes: 'dish-rice dish-soup dish-pie' })}`, 'exactly'],
   ],
-  5: [['frontdesk learn heal; kubectl create configmap back-online', 'was restarted']],
+  5: [['frontdesk learn heal; sleep 4; kubectl create configmap back-online', 'was restarted']],
   6: [
     ['kubectl create namespace billing; kubectl create configmap invoices -n billing', 'latest'],
     ['frontdesk learn restore challenge-6-tue.db', 'no copy'],
@@ -44,7 +44,7 @@ export const wrongAttempts: Record<number, [command: string, unmet: string][]> =
   7: [['kubectl create configmap which-side --from-literal=members=3', 'exactly one follower']],
   8: [
     [
-      'frontdesk learn heal; frontdesk learn disarm; kubectl create configmap all-clear',
+      'frontdesk learn heal; sleep 4; frontdesk learn disarm; kubectl create configmap all-clear',
       'quota was raised',
     ],
     [
