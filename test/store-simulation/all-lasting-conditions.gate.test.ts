@@ -26,3 +26,8 @@ describe('members whose fsync exceeds the election timeout', () => {
     expect(await runLastingCondition(condition, 1655082133)).toBeGreaterThan(50);
   });
 });
+
+it('distant members serve after four split votes in a row', async () => {
+  const condition = conditions.find(({ name }) => /600 ms.*leader is cut off/.test(name));
+  expect(await runLastingCondition(condition, 2044830937)).toBeGreaterThan(50);
+});

@@ -25,6 +25,8 @@ export interface Condition {
   readonly begin?: (roles: Roles) => readonly Machine[];
   /** The time after the condition begins in which requests may fail because of an election. */
   readonly failoverMs?: number;
+  /** Whether a third and each later election in a row extends that time, after split votes. */
+  readonly allowsSplitVotes?: boolean;
   /** The time within which any later request succeeds, and any write reaches every watch. */
   readonly boundMs: number;
   /** The TTL of the leases, which a client renews a third of the TTL after each response. */
@@ -105,6 +107,8 @@ const distance = (roundTripMs: number, electionMs: number): readonly Condition[]
       ...timing,
       begin: (roles) => cutOff(roles.cluster, withLeader(roles)),
       failoverMs: 8 * electionMs,
+      // Two members split the vote in up to 19% of their elections.
+      allowsSplitVotes: true,
       boundMs,
     },
   ];
@@ -145,6 +149,7 @@ export const conditions: readonly Condition[] = [
 /** The time after the failover for which clients start requests. */
 const observedMs = 8_000;
 const requestIntervalMs = 450;
+const maxElections = 12;
 
 /** Returns the number of requests that met the bound. Rejects if one did not, or a lease expired. */
 export async function runLastingCondition(
@@ -204,10 +209,21 @@ class LastingRun {
     const leader = cluster.machines.get(cluster.leader!.identity.memberId)!;
     const followers = cluster.running.filter((machine) => machine !== leader);
     this.#world.trace(`from now on, ${this.#condition.name}`);
+    const { term } = cluster.leader!;
     this.#excused = begin?.({ cluster, leader, followers }) ?? [];
-    this.#boundFromMs = this.#world.nowMs + failoverMs;
-    await this.#runFor(failoverMs + observedMs + boundMs);
+    await this.#runFor(failoverMs);
+    if (this.#condition.allowsSplitVotes) await this.#waitForLaterElections(term, electionMs);
+    this.#boundFromMs = this.#world.nowMs;
+    await this.#runFor(observedMs + boundMs);
     return this.#servedCount;
+  }
+
+  /** Each election starts a term, and takes up to two election timeouts and a few round trips. */
+  async #waitForLaterElections(firstTerm: number, electionMs: number): Promise<void> {
+    const countElections = (): number =>
+      Math.max(...this.#cluster.running.map(({ node }) => node!.replica.term)) - firstTerm;
+    for (let election = 3; election <= Math.min(countElections(), maxElections); election++)
+      await this.#runFor(3 * electionMs);
   }
 
   async #runFor(ms: number, isOver?: () => boolean): Promise<void> {
