@@ -7,7 +7,7 @@ import { expect } from '@jest/globals';
 import { Random } from '../store-simulation/random.js';
 import { realBinary, withRealServer } from './fields/servers.js';
 import { generateGraphs, isClusterScoped } from './garbage-collection/graphs.js';
-import { isReachable, isSettled, setNode, toNode } from './garbage-collection/model.js';
+import { isAtRest, isReachable, isSettled, setNode, toNode } from './garbage-collection/model.js';
 import { createObjects, generateRounds } from './garbage-collection/rounds.js';
 import { listObjects, openOurs, openReference } from './garbage-collection/sides.js';
 import { itNeeding } from '../support/needing.js';
@@ -16,6 +16,7 @@ const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const itWithServer = itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary));
 const maxPolls = 60;
 const pollsBeforeRestart = 12;
+const pollsAfterRestart = 5;
 
 function stateOf(graph, objects) {
   const existing = graph.objects.flatMap(({ metadata }) => objects.get(metadata.name) ?? []);
@@ -35,13 +36,16 @@ const rulesOf = ({ isReference, served }, objects) => ({
 
 /** Returns the objects once they are unchanged and the model has no step left, or they are stuck. */
 async function settle(side, graphs, rules) {
-  let objects;
+  let objects, states;
   for (let idlePolls = 0; idlePolls < maxPolls;) {
-    const previous = objects;
+    const previous = states;
     objects = await listObjects(side, graphs);
-    idlePolls = isDeepStrictEqual(objects, previous) ? idlePolls + 1 : 0;
-    if (idlePolls > 0 && graphs.every((graph) => isSettled(stateOf(graph, objects), rules))) break;
-    // kube-controller-manager overlooks a new dependent of a foreground deletion until it restarts.
+    // Whole objects need not come to rest: kube-apiserver keeps writing a blocked CRD's status.
+    states = graphs.map((graph) => stateOf(graph, objects));
+    idlePolls = isDeepStrictEqual(states, previous) ? idlePolls + 1 : 0;
+    const isDone = idlePolls < pollsBeforeRestart + pollsAfterRestart ? isSettled : isAtRest;
+    if (idlePolls > 0 && states.every((state) => isDone(state, rules))) break;
+    // A restart usually makes kube-controller-manager notice a dependent that it has overlooked.
     if (side.isReference && idlePolls === pollsBeforeRestart) await side.restart();
     await sleep(1_000);
   }
@@ -84,7 +88,7 @@ function describeNode({ kind, namespace = '', name, isTerminating, finalizers, o
 /** Describes the graphs whose result no order of the controllers' steps explains. */
 const findUnexplained = ({ rules, starts, ends }, graphs) =>
   graphs
-    .filter(({ id }) => !isSettled(ends[id], rules) || !isReachable(starts[id], ends[id], rules))
+    .filter(({ id }) => !isAtRest(ends[id], rules) || !isReachable(starts[id], ends[id], rules))
     .map(({ id }) => ({
       server: rules.isReference ? 'Kubernetes' : 'frontdesk',
       before: [...starts[id].values()].map(describeNode),

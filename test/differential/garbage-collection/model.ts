@@ -142,6 +142,21 @@ function nextSteps(node, state, rules) {
 export const isSettled = (state, rules) =>
   [...state.values()].every((node) => nextSteps(node, state, rules).length === 0);
 
+/**
+ * kube-controller-manager overlooks a dependent that it sees after its owner's foreground deletion
+ * began. A restart helps only if it then lists the dependent first.
+ */
+const mayBeOverlooked = (node, state, rules) =>
+  rules.isReference &&
+  !node.isTerminating &&
+  node.owners.some((reference) => classify(reference, node, state, rules) === 'waiting');
+
+/** Whether a server may stay in this state. For frontdesk, that is the same as `isSettled`. */
+export const isAtRest = (state, rules) =>
+  [...state.values()].every(
+    (node) => nextSteps(node, state, rules).length === 0 || mayBeOverlooked(node, state, rules),
+  );
+
 export function setNode(state, name, node) {
   if (node === undefined) state.delete(name);
   else state.set(name, node);
