@@ -132,8 +132,10 @@ function normalize(original) {
   const { metadata, status } = object;
   if (status?.observedGeneration !== undefined)
     status.observedGeneration = status.observedGeneration === metadata.generation;
-  // The number of steps in which a controller scales a dependent varies with timing.
-  if (metadata.ownerReferences !== undefined || object.kind === 'ReplicaSet')
+  // The number of steps in which a controller updates a dependent varies with timing. It still shows
+  // after the dependent was orphaned.
+  const isGeneratedSlice = object.kind === 'EndpointSlice' && metadata.generateName !== undefined;
+  if (metadata.ownerReferences !== undefined || object.kind === 'ReplicaSet' || isGeneratedSlice)
     delete metadata.generation;
   delete metadata.resourceVersion;
   delete metadata.managedFields;
