@@ -81,6 +81,9 @@ class Scenario {
     for (let count = 0; count < 5; count++) await this.#write(100);
     await this.#reset();
     for (let count = 0; count < stepCount; count++) await this.#pick(steps)();
+    // With some seeds, no list has been open across a compaction yet.
+    for (let count = 0; this.counts.expiredTokens === 0 && count < 10 * stepCount; count++)
+      await this.#pick(steps)();
     await this.#checkWatches();
   }
 
