@@ -7,6 +7,7 @@ import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
 import { bufferSource } from './buffer-source.js';
 import { BackupDamagedError } from '../../../store/backup/errors.js';
 import type { BucketEntry } from '../../../store/backend/backend.js';
+import { collectGarbage } from '../../support/garbage.js';
 
 type Buckets = Readonly<Record<string, readonly BucketEntry[]>>;
 
@@ -93,10 +94,19 @@ describe('a bbolt file', () => {
     const buckets = [{ name: 'key', entries }];
     const plan = await planFile(buckets);
     let bytes = 0;
-    const before = process.memoryUsage().rss;
-    for await (const chunk of encodeFile(buckets, plan)) bytes += chunk.length;
+    const measureRetained = async () => {
+      await collectGarbage();
+      const { heapUsed, arrayBuffers } = process.memoryUsage();
+      return heapUsed + arrayBuffers;
+    };
+    const before = await measureRetained();
+    let nearEnd;
+    for await (const chunk of encodeFile(buckets, plan)) {
+      bytes += chunk.length;
+      if (bytes > 0.9 * plan.sizeBytes) nearEnd ??= await measureRetained();
+    }
     expect(bytes).toBe(plan.sizeBytes);
-    expect(process.memoryUsage().rss - before).toBeLessThan(70e6);
+    expect(nearEnd - before).toBeLessThan(30e6);
   });
 
   it('is streamed in chunks of at most two large entries', async () => {
