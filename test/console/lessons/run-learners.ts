@@ -17,6 +17,7 @@ export async function runLearners(runs: readonly string[]): Promise<string> {
 if (process.argv[1] === script) {
   // The seed also decides the members' election timeouts.
   let random = new Random(0);
+  // oxlint-disable-next-line frontdesk/deterministic -- This replaces it with a seeded source.
   Math.random = () => random.next();
   const { lessons } = await import('../../../console/lessons/lessons.js');
   const { Learner } = await import('./learner.js');
