@@ -132,10 +132,8 @@ function normalize(original) {
   const { metadata, status } = object;
   if (status?.observedGeneration !== undefined)
     status.observedGeneration = status.observedGeneration === metadata.generation;
-  // The number of steps in which a controller updates a dependent varies with timing. It still shows
-  // after the dependent was orphaned.
-  const isGeneratedSlice = object.kind === 'EndpointSlice' && metadata.generateName !== undefined;
-  if (metadata.ownerReferences !== undefined || object.kind === 'ReplicaSet' || isGeneratedSlice)
+  // The number of steps in which a controller scales a dependent varies with timing.
+  if (metadata.ownerReferences !== undefined || object.kind === 'ReplicaSet')
     delete metadata.generation;
   delete metadata.resourceVersion;
   delete metadata.managedFields;

@@ -50,7 +50,9 @@ export const scenarios = [
   {
     name: 'EndpointSlices: those that the Service does not own',
     steps: [
-      create(service('web'), backend('a', 'ready')),
+      // The Pod is ready first, so that the slice's generation does not depend on timing.
+      create(backend('a', 'ready')),
+      create(service('web')),
       remove('Service/web', { propagationPolicy: 'Orphan' }),
       create(service('web')),
       create(
