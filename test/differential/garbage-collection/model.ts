@@ -144,12 +144,15 @@ export const isSettled = (state, rules) =>
 
 /**
  * kube-controller-manager overlooks a dependent that it sees after its owner's foreground deletion
- * began. A restart helps only if it then lists the dependent first.
+ * began. If the dependent does not block that owner, a restart helps only if it is then listed first.
  */
 const mayBeOverlooked = (node, state, rules) =>
   rules.isReference &&
   !node.isTerminating &&
-  node.owners.some((reference) => classify(reference, node, state, rules) === 'waiting');
+  node.owners.some(
+    (reference) =>
+      !reference.blockOwnerDeletion && classify(reference, node, state, rules) === 'waiting',
+  );
 
 /** Whether a server may stay in this state. For frontdesk, that is the same as `isSettled`. */
 export const isAtRest = (state, rules) =>
