@@ -25,7 +25,7 @@ export interface Condition {
   readonly begin?: (roles: Roles) => readonly Machine[];
   /** The time after the condition begins in which requests may fail because of an election. */
   readonly failoverMs?: number;
-  /** Whether a third and each later election in a row extends that time, after split votes. */
+  /** If split votes lead to more than two elections, each further one extends `failoverMs`. */
   readonly allowsSplitVotes?: boolean;
   /** The time within which any later request succeeds, and any write reaches every watch. */
   readonly boundMs: number;
