@@ -41,21 +41,6 @@ function replaceInFile(directory, file, before, after) {
   writeFileSync(path, text.split(before).join(after));
 }
 
-/** These files only support the release's tests, so a user has nothing to change. */
-function adaptTestSupport(directory) {
-  // Today's fast-check has no default export.
-  replaceInFile(directory, 'test/support/jest/native-runner.mjs', 'import fc ', 'import * as fc ');
-  // The database compresses values, so a repeated letter would not fill a disk.
-  const noise =
-    "(await import('node:crypto')).randomBytes(Math.ceil(process.argv[3] * 0.75)).toString('base64')";
-  replaceInFile(
-    directory,
-    'test/docs/runaway-client.ts',
-    "'x'.repeat(Number(process.argv[3]))",
-    noise,
-  );
-}
-
 function applyUpgradeSteps(directory) {
   const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').replaceAll(/\s+/g, ' ');
   for (const { entry, file, before, after } of upgradeSteps) {
@@ -120,7 +105,6 @@ hidePrograms();
 const directory = realpathSync(mkdtempSync(join(tmpdir(), 'frontdesk-release-')));
 try {
   extractRelease(directory);
-  adaptTestSupport(directory);
   applyUpgradeSteps(directory);
   await transpileTests(directory);
   installCurrentPackage(directory);

@@ -1,10 +1,10 @@
 /** The commit of the last release, with which the tests and the benchmarks compare this build. */
-export const lastRelease = 'ae6c99b95';
+export const lastRelease = '8bc954d41';
 
 /** The first commit that writes format 3. It has a recorded data directory, as the releases do. */
 export const firstOfFormat3 = 'e0ed3885e';
 
-/** The releases of format 2. Each has a recorded data directory in test/store/upgrade. */
+/** The releases of formats 2 and 3. Each has a recorded data directory in test/store/upgrade. */
 export const releases = [
   '3bf1aeac',
   '2733fdb1',
@@ -18,5 +18,6 @@ export const releases = [
   '2d926e4a',
   'f4a24f27',
   'dbc38c73',
+  'ae6c99b95',
   lastRelease,
 ];
