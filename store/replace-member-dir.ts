@@ -17,16 +17,7 @@ import { DataDirError, ensureDirectory, isLockFile, lockDataDir } from './data-d
 const stagingPrefix = 'member.recover-';
 const replacedPrefix = 'member.old-';
 
-/**
- * A restore by 0.11.0 or earlier may have left this directory, which is not known to be complete.
- * It is never deleted, because an operator may have given a copy that name.
- */
-const earlierRestoreName = 'member.restore';
-/** A conversion by 0.11.0 or earlier may have left this one. It is complete if `member` is gone. */
-export const earlierConversionName = 'member.new';
-
-export const isStagingName = (name: string): boolean =>
-  name.startsWith(stagingPrefix) || name === earlierRestoreName;
+export const isStagingName = (name: string): boolean => name.startsWith(stagingPrefix);
 
 const listPaths = (dataDir: string, matches: (name: string) => boolean): readonly string[] =>
   fs
@@ -74,8 +65,7 @@ export async function replaceMemberDir<T>(
   fs.renameSync(staging, member);
   syncPath(dataDir);
   // These go last, so that a failure changes nothing, and `populate` may read one of them.
-  for (const path of listPaths(dataDir, (name) => name.startsWith(stagingPrefix)))
-    fs.rmSync(path, { recursive: true });
+  for (const path of listStagedData(dataDir)) fs.rmSync(path, { recursive: true });
   ignoreInGit(dataDir, writtenNames.store);
   return { result, replacedPath };
 }
@@ -116,12 +106,9 @@ const otherDiskError = (dataDir: string, problem: string): DataDirError =>
 export function finishReplacement(dataDir: string): void {
   const member = join(dataDir, 'member');
   if (fs.existsSync(member)) return;
-  const [complete] = [
-    ...listPaths(dataDir, (name) => name.startsWith(stagingPrefix)).filter((staging) =>
-      fs.existsSync(replacedPathOf(staging)),
-    ),
-    ...listPaths(dataDir, (name) => name === earlierConversionName),
-  ];
+  const complete = listStagedData(dataDir).find((staging) =>
+    fs.existsSync(replacedPathOf(staging)),
+  );
   if (complete === undefined) return;
   fs.renameSync(complete, member);
   syncIfPossible(dataDir);

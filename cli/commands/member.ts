@@ -89,10 +89,8 @@ const formatRow = (it: MemberStatus): readonly string[] => [
   it.alarms.join() || '<none>',
 ];
 
-/** A server of 0.11.0 does not say. */
 function describeRecoveryKey({ recoveryKeyId }: ClusterStatus): readonly string[] {
-  if (recoveryKeyId === undefined) return [];
-  if (recoveryKeyId !== null) return [`Recovery key: ${printable(recoveryKeyId)}`];
+  if (typeof recoveryKeyId === 'string') return [`Recovery key: ${printable(recoveryKeyId)}`];
   return ['No recovery key: create one with frontdesk snapshot key.'];
 }
 

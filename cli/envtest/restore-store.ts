@@ -1,8 +1,7 @@
 // Gives `frontdesk etcd` the data that an API server has left in its directory. See
 // embedded-store.ts.
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { MemberConfig } from '../../cluster/flags/member-config.js';
 import { listReplacedData, listStagedData, restoreBackup } from '../../store/index.js';
 import {
@@ -34,22 +33,15 @@ export async function restoreEmbeddedStore(dataDir: string, member: MemberConfig
     );
   // The snapshot goes first, because `wasMovedIntoPlace` needs the other files while it exists.
   await rm(storeFileIn(dataDir));
-  for (const path of [...listReplacedBlockers(dataDir), earlierStagingDirIn(dataDir)])
-    await rm(path, { recursive: true, force: true });
+  for (const path of listReplacedBlockers(dataDir)) await rm(path);
 }
 
 /** A restore moves the file of `blockOtherEtcds` aside, as it would an old `member` directory. */
 const listReplacedBlockers = (dataDir: string): readonly string[] =>
   listReplacedData(dataDir).filter((path) => statSync(path).isFile());
 
-/** An interrupted restore by 0.11.0 leaves this directory, from which it moves `member`. */
-const earlierStagingDirIn = (dataDir: string): string => join(dataDir, 'restored');
-
-function wasMovedIntoPlace(dataDir: string): boolean {
-  if (listReplacedBlockers(dataDir).length > 0) return listStagedData(dataDir).length === 0;
-  const stagingDir = earlierStagingDirIn(dataDir);
-  return existsSync(stagingDir) && !existsSync(memberPathIn(stagingDir));
-}
+const wasMovedIntoPlace = (dataDir: string): boolean =>
+  listReplacedBlockers(dataDir).length > 0 && listStagedData(dataDir).length === 0;
 
 async function restoreMemberDir(dataDir: string, { name, peers }: MemberConfig): Promise<void> {
   // An interrupted restore may have moved the file.

@@ -32,7 +32,7 @@ export function checkStorePorts(values: Values): void {
 function checkPeerPort(values: Values): void {
   const urls = values['listen-peer-urls'] ?? [];
   const exposed = urls.filter(isExposed);
-  const clear = exposed.find((url) => !urls.includes(withTls(url)));
+  const clear = exposed.find((url) => !isSecure(url));
   if (clear !== undefined) throw clearPeersError(clear);
   if (!urls.some(isSecure)) {
     rejectUnused(values, peerTlsFlags, 'listen-peer-urls');
@@ -58,9 +58,8 @@ function checkPeerPort(values: Values): void {
 const clearPeersError = (url: string): UsageError =>
   new UsageError(
     `--listen-peer-urls=${url} would send all data in clear text, and admit any client. ` +
-      `For a new cluster, use ${withTls(url)}, which needs no certificate files. ` +
-      `To move an existing cluster to TLS, restart one member at a time with both URLs (${url},${withTls(url)}), ` +
-      'and then each again with only the https URL',
+      `Use only ${withTls(url)}, which needs no certificate files. ` +
+      'For an existing cluster, see "Move a cluster to TLS" in docs/guides/run-a-cluster.md',
   );
 
 function checkEtcdPort(values: Values): void {

@@ -80,7 +80,6 @@ export const logMessages = {
   'this member cannot serve': 'error',
   'this member can serve again': 'info',
   'another member has different settings': 'warn',
-  'this member cannot move to TLS': 'warn',
   'the peer certificate lacks an advertised address': 'warn',
   'waiting for the server of --join': 'warn',
   'the client certificate of --join must be renewed': 'warn',

@@ -48,8 +48,6 @@ const expectedNames = [
   ...Object.values(writtenNames).flat(),
   ...snapshotFiles.map((name) => `snapshots/${name}`),
   'kubeconfig-[0-9]*',
-  'member.new/',
-  'member.restore/',
   'lock',
   `lock-${'[0-9a-f]'.repeat(16)}*`,
   // The system creates these.

@@ -9,7 +9,7 @@ import { BackupRejectedError } from '../backup/errors.js';
 import type { ImportBucketsResult } from '../backup/import-buckets.js';
 import { syncPath } from '../../runtime/files/sync-path.js';
 import { systemClock } from '../../runtime/time/clock.js';
-import { earlierConversionName, replaceMemberDir } from '../replace-member-dir.js';
+import { replaceMemberDir } from '../replace-member-dir.js';
 
 export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
   /** The directory that now holds etcd's original files. */
@@ -27,7 +27,6 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
   const database = join(member, 'snap', 'db');
   if (!isBbolt(database)) return undefined;
   requireUnused(database);
-  fs.rmSync(join(dataDir, earlierConversionName), { recursive: true, force: true });
   const { result, replacedPath } = await replaceMemberDir(dataDir, systemClock, (staging) =>
     convertMember(member, staging),
   );

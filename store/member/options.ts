@@ -28,7 +28,6 @@ type MemberNotice =
   | 'this member cannot serve'
   | 'this member can serve again'
   | 'another member has different settings'
-  | 'this member cannot move to TLS'
   | 'waiting for the server of --join'
   | 'this member could not return through --join if it lost its disk'
   | '--join has no effect: this server is a cluster of its own'

@@ -7,7 +7,7 @@ import { randomId } from '../state/history-id.js';
 import { hasStarted } from '../state/members.js';
 import type { BaseMemberDeps } from './member-deps.js';
 import { isDialable, sameAddresses, sameUrls } from './peer-urls.js';
-import { probePeerUrl, type ProbeResult } from './probe-peer-url.js';
+import { probePeerUrl } from './probe-peer-url.js';
 
 /** Errors from an election or from overload, which are retried. */
 const transientCodes: readonly StoreErrorCode[] = [
@@ -76,33 +76,10 @@ export async function reconcilePeerUrls(deps: BaseMemberDeps): Promise<void> {
   const member = machine.members.get(replica.identity.memberId);
   const peerUrls = options.peerUrls.toSorted();
   if (!member || sameUrls(member.peerUrls, peerUrls) || !peerUrls.every(isDialable)) return;
-  if (options.updatesPeerUrls && !(await checkTlsToPeers(deps))) return;
   const isOnlyVoter = replica.membership.voters.length === 1 && !replica.isLearner;
   const shouldUpdate = options.updatesPeerUrls && (isOnlyVoter || (await hasMoved(deps, member)));
   const isUpdated = shouldUpdate && (await updatePeerUrls(deps, peerUrls));
   onEvent({ type: isUpdated ? 'peer-urls-updated' : 'peer-urls-outdated', member, peerUrls });
-}
-
-/**
- * Clear text ends when the last member has an https URL. A member that listens on both therefore adds
- * its own only if TLS works with each peer that has one, so that different CAs cannot split the cluster.
- */
-async function checkTlsToPeers({ replica, transport, options }: BaseMemberDeps): Promise<boolean> {
-  const findUrl = (urls: readonly string[], scheme: string): string | undefined =>
-    urls.find((url) => url.startsWith(`${scheme}:`));
-  if (!findUrl(options.peerUrls, 'http') || !findUrl(options.peerUrls, 'https')) return true;
-  for (const { id, name, peerUrls } of replica.otherMembers) {
-    const [clearUrl, secureUrl] = [findUrl(peerUrls, 'http'), findUrl(peerUrls, 'https')];
-    if (clearUrl === undefined || secureUrl === undefined) continue;
-    const expected = { clusterId: replica.identity.clusterId, memberId: id };
-    const probe = (url: string): Promise<ProbeResult> =>
-      probePeerUrl(transport, url, options.electionMs, expected);
-    const [clear, secure] = await Promise.all([probe(clearUrl), probe(secureUrl)]);
-    if (secure.isFound || !clear.isFound) continue;
-    options.onNotice?.('this member cannot move to TLS', { member: name, reason: secure.reason });
-    return false;
-  }
-  return true;
 }
 
 /** A mistyped URL must not replace one at which the peers still reach this member. */

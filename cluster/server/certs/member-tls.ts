@@ -36,8 +36,7 @@ export async function loadMemberTls(
   const trusted = Buffer.from(ca.certificate);
   const otherCaAdvice =
     'All members need the same one: copy pki/ca.crt and pki/ca.key from a member that has the right CA ' +
-    'to the data directory of each that does not, and restart those. ' +
-    'If it runs an older release with --peer-auto-tls, upgrade it too';
+    'to the data directory of each that does not, and restart those';
   return {
     listenTls: { ...common, trustedCa: trusted, clientCertAuth: true },
     tls: { ...common, ca: trusted, serverName: memberServerName, otherCaAdvice },

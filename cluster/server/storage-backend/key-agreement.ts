@@ -35,7 +35,7 @@ import {
 import type { Log } from '../logger.js';
 import { isAlarmError } from './defer-while-alarmed.js';
 import { isTransientStoreError } from './read-retry-store.js';
-import { keysOfPeer, storesKeyRecord } from './shared-settings.js';
+import { keysOfPeer } from './shared-settings.js';
 
 const pollIntervalMs = 2_000;
 const ttlSeconds = 10;
@@ -278,9 +278,6 @@ function describeMember(peer: PeerSettings, stored: KeyValue | undefined): Other
   const { settings } = peer;
   const member = { id: peer.id.toString(16), name: `member ${peer.name}` };
   const keysInUse = settings && keysOfPeer(settings);
-  // During an upgrade or after a rollback, a member of the previous release keeps no record current.
-  if (keysInUse && !storesKeyRecord(settings))
-    return { ...member, keys: keysInUse, state: 'running' };
   if (stored === undefined) return undefined;
   const { keys } = parseRecord(stored);
   return keysInUse && haveSameKeys(keysInUse, keys)

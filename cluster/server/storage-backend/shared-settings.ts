@@ -10,7 +10,6 @@ interface EncryptionKeys {
 }
 
 const encryptionFlag = 'encryption-provider-config';
-const keyRecordSetting = 'stores-key-record';
 const mustAgree: readonly string[] = flagClasses.mustAgree;
 
 export class MemberSharedSettings implements SharedSettings {
@@ -31,7 +30,6 @@ export class MemberSharedSettings implements SharedSettings {
       'etcd-prefix': this.#config.keyRoot,
       ...(this.#layout && { 'storage-layout': this.#layout }),
       [encryptionFlag]: JSON.stringify(this.#encryption?.summarize() ?? []),
-      [keyRecordSetting]: 'true',
     };
   }
 
@@ -58,10 +56,6 @@ export function keysOfPeer(settings: PublishedSettings): KeySummary | undefined 
   // Safe because `read` has written it.
   return text === undefined ? undefined : (JSON.parse(text) as KeySummary);
 }
-
-/** Returns true if the member takes part in key-agreement.ts. */
-export const storesKeyRecord = (settings: PublishedSettings): boolean =>
-  keyRecordSetting in settings;
 
 function compareEncryption(
   ownName: string,

@@ -13,7 +13,6 @@ import {
   type StatusObject,
 } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
-import type { Socket } from 'node:net';
 import { StoreError } from '../../errors.js';
 import { historiesConflict } from '../../state/history-id.js';
 import {
@@ -61,7 +60,6 @@ export function listen(
   server: Server,
   urls: readonly string[],
   options: Pick<ListenOptions, 'tls' | 'rejected' | 'onHandshakeFailed'>,
-  admit: (socket: Socket) => boolean,
 ): Promise<Listeners> {
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   for (const http2Server of http2ServersOf(server)) ignoreAbortedStreams(http2Server);
@@ -70,8 +68,7 @@ export function listen(
     protocols: ['h2'],
     usesReserve: true,
     serve: (socket) => {
-      if (admit(socket)) injector.injectConnection(socket);
-      else socket.destroy();
+      injector.injectConnection(socket);
     },
   });
 }

@@ -18,7 +18,6 @@ import type {
   Transport,
   TransportHandlers,
 } from '../transport.js';
-import { ClearTextPolicy } from './clear-text-policy.js';
 import { buildServer, listen } from './listener.js';
 import { Connection, type PeerTls } from './connection.js';
 import { PeerLink } from './peer-link.js';
@@ -55,10 +54,11 @@ export type PeersTls = Pick<PeersOptions, 'listenTls' | 'tls'>;
 /** Limits the number of members whose advertised URLs are cached. */
 const maxAdvertisedPeers = 64;
 
+const isSecure = (url: string): boolean => /^(?:https|unixs):/.test(url);
+
 export class Peers implements Transport {
   readonly checksHistory = true;
   readonly #options: PeersOptions;
-  readonly #clearText: ClearTextPolicy;
   #tls: PeersTls;
   #loadingTls: Promise<PeersTls> | undefined;
   readonly #links = new Map<MemberId, PeerLink>();
@@ -82,7 +82,6 @@ export class Peers implements Transport {
   constructor(options: PeersOptions) {
     this.#options = options;
     this.#tls = options;
-    this.#clearText = new ClearTextPolicy(options.listenUrls, options.clock, this.#electionMs);
   }
 
   /** The listen URLs, with port 0 replaced by the bound port. */
@@ -111,7 +110,6 @@ export class Peers implements Transport {
 
   setPeers(peers: readonly Peer[], removed: readonly MemberId[]): void {
     this.#peers = peers;
-    this.#clearText.setPeers(peers);
     this.#removed = new Set(removed);
     this.#started = new Set(peers.filter((peer) => peer.isStarted).map(({ id }) => id));
     for (const id of removed) this.#advertisedUrls.delete(id);
@@ -159,7 +157,7 @@ export class Peers implements Transport {
   async requestUrl(url: string, request: PeerRequest, timeoutMs: number): Promise<PeerReply> {
     await this.#loadTls();
     const connection = new Connection({
-      url: this.#clearText.toDialUrl(url),
+      url: this.#toDialUrl(url),
       tls: this.#tls.tls,
       clock: this.#options.clock,
       electionMs: this.#electionMs,
@@ -211,7 +209,17 @@ export class Peers implements Transport {
       ...(rejected && { rejected }),
       ...(tls?.serverName !== undefined && { onHandshakeFailed }),
     };
-    return listen(server, listenUrls, options, (socket) => this.#clearText.admit(socket));
+    return listen(server, listenUrls, options);
+  }
+
+  /**
+   * A member that listens only with TLS sends no clear text. The member list may still have the
+   * http URL of a peer that was restarted with https.
+   */
+  #toDialUrl(url: string): string {
+    const { listenUrls } = this.#options;
+    const requiresTls = listenUrls.length > 0 && listenUrls.every(isSecure);
+    return requiresTls ? url.replace(/^http:/, 'https:') : url;
   }
 
   #onPeerConnected(member: MemberId, urls: readonly string[]): void {
@@ -230,7 +238,8 @@ export class Peers implements Transport {
     const desired = new Map(this.#peers.map((peer) => [peer.id, peer.urls]));
     for (const [id, advertised] of this.#advertisedUrls)
       desired.set(id, [...(desired.get(id) ?? []), ...advertised]);
-    for (const [id, urls] of desired) desired.set(id, this.#clearText.toDialUrls(urls));
+    for (const [id, urls] of desired)
+      desired.set(id, [...new Set(urls.map((url) => this.#toDialUrl(url)))]);
     for (const [id, link] of this.#links) {
       if (sameUrls(desired.get(id), link.urls)) continue;
       this.#links.delete(id);

@@ -260,24 +260,6 @@ describe('a data directory that outlives both stand-ins', () => {
     await expect(mkdir(join(member, 'snap'), { recursive: true })).rejects.toThrow('ENOTDIR');
   });
 
-  it('keeps its data if a restore by 0.11.0 was interrupted before or after its rename', async () => {
-    const { dataDir, member, file } = await saveStore();
-    const snapshot = await readFile(file);
-    await rm(member);
-    await mkdir(join(dataDir, 'restored', 'member'), { recursive: true });
-    const first = await startEtcd(plain, dataDir);
-    expect(await readThroughGateway(first)).toMatchObject({ count: '1' });
-    const body = JSON.stringify({ key: key.toString('base64'), value: btoa('newer') });
-    await fetch(`${first.url}/v3/kv/put`, { method: 'POST', body });
-    await first.stop();
-
-    await writeFile(file, snapshot);
-    await mkdir(join(dataDir, 'restored'));
-    const second = await startEtcd(plain, dataDir);
-    expect(await readThroughGateway(second)).toMatchObject({ kvs: [{ value: btoa('newer') }] });
-    expect(await readdir(dataDir)).not.toContain('embedded-store.db');
-  });
-
   it('keeps its data if a restore is interrupted between or after its renames', async () => {
     const { dataDir, member, file } = await saveStore();
     const snapshot = await readFile(file);

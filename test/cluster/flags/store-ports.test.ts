@@ -6,7 +6,8 @@ const peerFiles = '--peer-cert-file=c --peer-key-file=k';
 const clientFiles = '--cert-file=c --key-file=k';
 
 it.each([
-  ['--listen-peer-urls=http://10.1.0.1:2380', '(http://10.1.0.1:2380,https://10.1.0.1:2380)'],
+  ['--listen-peer-urls=http://10.1.0.1:2380', 'Use only https://10.1.0.1:2380,'],
+  ['--listen-peer-urls=http://10.1.0.1:2380,https://10.1.0.1:2380', 'clear text'],
   ['--listen-peer-urls=http://0.0.0.0:2380', 'clear text'],
   ['--listen-peer-urls=http://[::]:2380', 'clear text'],
   ['--listen-peer-urls=http://10.1.0.1:2381,https://10.1.0.1:2380', 'clear text'],
@@ -40,7 +41,6 @@ it.each([
   '--listen-peer-urls=http://127.0.0.2:2380,http://localhost:2380,http://[::1]:2380,unix://peer',
   '--listen-peer-urls=https://10.1.0.1:2380',
   '--listen-peer-urls=https://10.1.0.1:2380 --peer-auto-tls --peer-client-cert-auth',
-  '--listen-peer-urls=http://10.1.0.1:2380,https://10.1.0.1:2380',
   `--listen-peer-urls=https://10.1.0.1:2380 ${peerFiles} --peer-trusted-ca-file=a`,
   '--listen-client-urls=http://127.0.0.1:2379,https://10.1.0.1:2379 --auto-tls',
   `--listen-client-urls=https://10.1.0.1:2379 ${clientFiles} --trusted-ca-file=a`,

@@ -4,13 +4,14 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { createPeerCertificate } from '../../../apiserver/pki/certificates.js';
 import { issueMemberCertificate } from '../../../apiserver/pki/member-certificate.js';
 import { caCommonName, saveReceivedCa, validity } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../runtime/time/clock.js';
 import { lastRelease } from '../../release/releases.js';
 import { createClusterCa, issueNonMembers } from '../../support/certificates/cluster-ca.js';
+import { onTestFinished } from '../../support/cleanup.js';
 import { itNeeding } from '../../support/needing.js';
 import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
 import { until } from '../../support/until.js';
@@ -63,28 +64,25 @@ async function isAdmitted(hub, address, port, pair) {
   return (await hub.run(process.execPath, '-e', script, JSON.stringify(options))) === 'true';
 }
 
-let releaseDirectory, releaseMain;
-afterAll(() => {
-  if (releaseDirectory) fs.rmSync(releaseDirectory, { recursive: true });
-});
+/** 0.11.0 is the last release whose members used clear text off loopback. */
+const clearTextRelease = 'ae6c99b95';
 
-/** Builds the last release at the first call, and returns its main module. */
-function buildRelease() {
-  if (releaseMain) return releaseMain;
-  const cwd = (releaseDirectory = fs.mkdtempSync(join(tmpdir(), 'frontdesk-release-')));
-  releaseMain = buildEarlier(lastRelease, cwd);
+function buildRelease(commit) {
+  const cwd = fs.mkdtempSync(join(tmpdir(), 'frontdesk-release-'));
+  onTestFinished(() => fs.rmSync(cwd, { recursive: true }));
+  const main = buildEarlier(commit, cwd);
   execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
-  return releaseMain;
+  return main;
 }
 
-/** Starts the last release with a kubeconfig for --join, as its manual says. */
-async function formOldCluster(hub, machines, peerFlagsOf) {
-  const main = buildRelease();
+/** Starts an earlier release with a kubeconfig for --join. Without peer flags, it uses clear text. */
+async function formOldCluster(commit, hub, machines, peerFlagsOf) {
+  const main = buildRelease(commit);
   const [a] = machines;
-  const flagsOf = (machine, ...schemes) => [
+  const flagsOf = (machine, scheme) => [
     `--name=${machine.name}`,
     `--bind-address=${machine.address}`,
-    `--listen-peer-urls=${schemes.map((scheme) => `${scheme}://${machine.address}:2380`).join()}`,
+    `--listen-peer-urls=${scheme}://${machine.address}:2380`,
     '--shutdown-delay-duration=5s',
     ...(peerFlagsOf?.(machine) ?? []),
     ...(machine === a ? [] : [`--join=${a.pathOf('kubeconfig')}`]),
@@ -94,12 +92,12 @@ async function formOldCluster(hub, machines, peerFlagsOf) {
   await startBalancer(hub, machines);
   const writer = startWriter(hub, machines);
   await writer.writesMore();
-  const restart = async (machine, flags, program) => {
+  const restart = async (machine, flags) => {
     await writer.writesMore();
     await machine.server.stop();
-    await machine.serve(flags, program);
+    await machine.serve(flags);
   };
-  return { main, flagsOf, writer, restart };
+  return { flagsOf, writer, restart };
 }
 
 describeWithMachines('a cluster on three machines', () => {
@@ -210,36 +208,28 @@ describeWithMachines('a cluster on three machines', () => {
   const itWithHistory = itNeeding("git's history", hasHistory(lastRelease));
 
   itWithHistory(
-    'moves from clear text to TLS in two passes, and no write fails',
+    'moves from clear text to TLS when all members are stopped, and then admits only members',
     async () => {
       const { hub, machines } = await createMachines();
-      const [a, b, c] = machines;
+      const [a, b] = machines;
       // b has a CA of its own, as a member that an older release added.
       await saveReceivedCa(b.pathOf('pki'), createClusterCa());
-      const { main, flagsOf, writer, restart } = await formOldCluster(hub, machines);
-      const bothUrls = (machine) => flagsOf(machine, 'http', 'https');
-      const showsSecret = async () =>
-        (await capture(hub, () => writer.writesMore())).includes(btoa(password));
-      expect(await showsSecret()).toBe(true);
+      const { flagsOf, writer } = await formOldCluster(clearTextRelease, hub, machines);
+      expect((await capture(hub, () => writer.writesMore())).includes(btoa(password))).toBe(true);
+      expect(await writer.finish()).toBe(noneFailed);
+      await a.frontdesk('create', 'configmap', 'kept');
 
-      await expect(restart(a, flagsOf(a, 'http'))).rejects.toThrow('one member at a time');
-      await a.serve(bothUrls(a));
-      await restart(a, flagsOf(a, 'http'), main);
-      await restart(a, bothUrls(a));
-      await restart(b, bothUrls(b));
-      expect(b.server.output).toMatch(/cannot move to TLS.*copy pki\/ca.crt and pki\/ca.key/);
+      await killAll(machines);
+      await expect(a.serve(flagsOf(a, 'http'))).rejects.toThrow('Move a cluster to TLS');
       for (const name of ['pki/ca.crt', 'pki/ca.key'])
         fs.copyFileSync(a.pathOf(name), b.pathOf(name));
-      await restart(b, bothUrls(b));
-      expect(await isAdmitted(hub, a.address, 2380)).toBe(true);
-      await restart(c, bothUrls(c));
-      await writer.writesMore();
-      expect(await showsSecret()).toBe(false);
+      await Promise.all(machines.map((machine) => machine.serve(flagsOf(machine, 'https'))));
+      expect(await b.frontdesk('get', 'configmap', 'kept')).toContain('kept');
+      const createSecret = () =>
+        a.frontdesk('create', 'secret', 'generic', 'later', `--from-literal=key=${password}`);
+      expect((await capture(hub, createSecret)).includes(btoa(password))).toBe(false);
       for (const { address } of machines) expect(await isAdmitted(hub, address, 2380)).toBe(false);
-
-      for (const machine of machines) await restart(machine, flagsOf(machine, 'https'));
-      await writer.writesMore();
-      expect(await writer.finish()).toBe(noneFailed);
+      await until(async () => (await listPeerUrls(a)).every((url) => url.startsWith('https:')));
       expect(await listPeerUrls(a)).toEqual(
         machines.map(({ address }) => `https://${address}:2380`),
       );
@@ -273,7 +263,12 @@ describeWithMachines('a cluster on three machines', () => {
         '--peer-key-file=peer.key',
         '--peer-trusted-ca-file=ca.crt',
       ];
-      const { flagsOf, writer, restart } = await formOldCluster(hub, machines, () => peerFlags);
+      const { flagsOf, writer, restart } = await formOldCluster(
+        lastRelease,
+        hub,
+        machines,
+        () => peerFlags,
+      );
       for (const machine of machines) await restart(machine, flagsOf(machine, 'https'));
       expect(await writer.finish()).toBe(noneFailed);
 
@@ -290,38 +285,17 @@ describeWithMachines('a cluster on three machines', () => {
   );
 
   itWithHistory(
-    'with --peer-auto-tls is upgraded as a whole, and then admits only members',
+    "with the cluster's CA upgrades with the same flags",
     async () => {
       const { hub, machines } = await createMachines();
-      const [a] = machines;
-      const { flagsOf, writer } = await formOldCluster(hub, machines, () => ['--peer-auto-tls']);
+      const { flagsOf, writer, restart } = await formOldCluster(
+        lastRelease,
+        hub,
+        machines,
+        () => [],
+      );
+      for (const machine of machines) await restart(machine, flagsOf(machine, 'https'));
       expect(await writer.finish()).toBe(noneFailed);
-      expect(await isAdmitted(hub, a.address, 2380, {})).toBe(true);
-      await a.frontdesk('create', 'configmap', 'kept');
-      await killAll([a]);
-      a.launch(flagsOf(a, 'https'));
-      await a.logs('If it runs an older release with --peer-auto-tls, upgrade it too');
-      await killAll(machines);
-      await Promise.all(machines.map((machine) => machine.serve(flagsOf(machine, 'https'))));
-      expect(await a.frontdesk('get', 'configmap', 'kept')).toContain('kept');
-      expect(await isAdmitted(hub, a.address, 2380, {})).toBe(false);
-    },
-    timeoutMs,
-  );
-
-  itWithHistory(
-    'is rolled back as a whole after the first pass',
-    async () => {
-      const { hub, machines } = await createMachines();
-      const [a] = machines;
-      const { main, flagsOf, writer } = await formOldCluster(hub, machines);
-      expect(await writer.finish()).toBe(noneFailed);
-      await killAll(machines);
-      await Promise.all(machines.map((it) => it.serve(flagsOf(it, 'http', 'https'))));
-      await a.frontdesk('create', 'configmap', 'kept');
-      await killAll(machines);
-      await Promise.all(machines.map((it) => it.serve(flagsOf(it, 'http'), main)));
-      expect(await a.frontdesk('get', 'configmap', 'kept')).toContain('kept');
     },
     timeoutMs,
   );

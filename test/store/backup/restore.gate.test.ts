@@ -117,16 +117,6 @@ describe('restoreBackup', () => {
     expect(fs.readdirSync(dataDir)).toEqual(expect.arrayContaining(['lost+found', 'member']));
   });
 
-  it('must be repeated before a member starts, if 0.11.0 was interrupted in it', async () => {
-    const dataDir = join(dir, 'interrupted');
-    fs.mkdirSync(join(dataDir, 'member.restore/snap'), { recursive: true });
-    fs.writeFileSync(join(dataDir, 'member.restore/snap/db'), 'partial');
-    await expect(openAt(dataDir)).rejects.toThrow('member.restore is from a restore or a recovery');
-    expect(await restoreTo(dataDir)).toMatchObject({ revision: 301 });
-    expect(fs.readFileSync(join(dataDir, 'member.restore/snap/db'), 'utf8')).toBe('partial');
-    await (await openAt(dataDir)).close();
-  });
-
   it('deletes what an interrupted one has left only once it has succeeded, and can read it', async () => {
     const dataDir = join(dir, 'staged');
     const staged = join(dataDir, 'member.recover-20260131T120000');
@@ -254,16 +244,6 @@ describe('restoreBackup', () => {
 });
 
 describe('importing an etcd data directory', () => {
-  it('completes at the next start if 0.11.0 was interrupted between the two renames', async () => {
-    const dataDir = join(dir, 'cut-off');
-    await restoreTo(dataDir);
-    fs.renameSync(join(dataDir, 'member'), join(dataDir, 'member.new'));
-    fs.mkdirSync(join(dataDir, 'member.etcd'));
-    const member = await openAt(dataDir);
-    expect((await member.maintenance.hashKv(0)).hash).toBe(hash);
-    await member.close();
-  });
-
   it('does nothing for a frontdesk directory or a missing one', async () => {
     expect(await migrateEtcdDataDir(join(dir, 'same'))).toBeUndefined();
     expect(await migrateEtcdDataDir(join(dir, 'nothing'))).toBeUndefined();

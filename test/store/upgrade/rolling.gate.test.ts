@@ -1,8 +1,7 @@
 // Upgrades three members from the last release and rolls them back, as the manual describes: one
 // member at a time, while clients keep writing.
 import { execFileSync } from 'node:child_process';
-import { hash } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -15,12 +14,6 @@ import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.j
 import { until } from '../../support/until.js';
 import { startServer } from './server.js';
 import { clusterFlags, freeUrls, names, ThreeMembers } from './three-members.js';
-
-const hashFiles = (directory) =>
-  readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name))
-    .map((path) => [path, hash('sha256', readFileSync(path))]);
 
 const describeWithHistory = describeNeeding('a clone with all commits', hasHistory(lastRelease));
 
@@ -48,7 +41,7 @@ describeWithHistory('a rolling upgrade from the last release, and its rollback',
     async function write(name) {
       for (let i = 0; !paused.has(name); i++) {
         const key = `${name} ${written.length} ${i}`;
-        // Format 3 would compress every fifth value.
+        // The database compresses every fifth value.
         await cluster.put(name, key, i % 5 === 0 ? key.repeat(1000) : key);
         written.push(key);
       }
@@ -77,18 +70,6 @@ describeWithHistory('a rolling upgrade from the last release, and its rollback',
       expect(found.sort()).toEqual([...written].sort());
     }
     expect(cluster.log).not.toMatch(/hash mismatch|different history/);
-
-    // A defragmentation converts one member, which the old ones accept as a peer.
-    await cluster.stop('a');
-    await cluster.start('a', program);
-    await cluster.defragment('a');
-    await cluster.put('a', 'converted', 'x'.repeat(10_000));
-    expect(await cluster.readAll('a')).toEqual(await cluster.readAll('b'));
-    await cluster.stop('a');
-    expect(cluster.log).not.toMatch(/hash mismatch|different history/);
-    const converted = hashFiles(cluster.dataDirOf('a'));
-    await expect(cluster.start('a', earlier)).rejects.toThrow('a newer version has written');
-    expect(hashFiles(cluster.dataDirOf('a'))).toEqual(converted);
   }, 180_000);
 
   it('admits Pods through every member, also while an old member is the leader', async () => {

@@ -97,10 +97,6 @@ export class ThreeMembers {
     return (await this.#call(name, 'kv/range', allKeys)).kvs;
   }
 
-  async defragment(name) {
-    await this.#call(name, 'maintenance/defragment', {});
-  }
-
   async #call(name, method, body) {
     const response = await fetch(`${this.#running.get(name).url}/v3/${method}`, {
       method: 'POST',

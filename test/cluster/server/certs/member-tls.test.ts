@@ -75,29 +75,6 @@ it('a member of another CA is told how to share one, and is reported as unverifi
   expect(callers).toEqual([{ urls: [], hasLeader: false, isUnverified: true }]);
 });
 
-it('a member on http and https accepts clear text only until each peer has an https URL', async () => {
-  const { peers, url, clearUrl } = await listen(member, { schemes: ['http', 'https'] });
-  const [port] = await freePorts(1);
-  const urls = [`http://127.0.0.1:${port}`, `https://127.0.0.1:${port}`];
-  peers.setPeers(
-    [
-      { id: 2n, urls },
-      { id: 3n, urls: urls.slice(0, 1) },
-    ],
-    [],
-  );
-  expect([await ask(clearUrl), await ask(url, member.tls)]).toEqual(['answered', 'answered']);
-  peers.setPeers(
-    [
-      { id: 2n, urls },
-      { id: 3n, urls },
-    ],
-    [],
-  );
-  expect(await ask(clearUrl)).not.toBe('answered');
-  expect(await ask(url, member.tls)).toBe('answered');
-});
-
 it('a member on https alone dials an http URL with TLS', async () => {
   const { peers } = await listen(member);
   const secure = await listen(member);

@@ -26,7 +26,6 @@ const settingsOf = (server) =>
   server &&
   !server.isCutOff && {
     'encryption-provider-config': JSON.stringify(summaryOf(server.keys)),
-    ...(!server.isOldRelease && { 'stores-key-record': 'true' }),
   };
 
 /** Returns a server whose `state` is `waiting`, `ready` or the message of its refusal. */
@@ -103,17 +102,6 @@ describe('members that turn encryption on, rotate the key and turn it off', () =
         await reload(name, keys);
         expect(problems()).toEqual([]);
       }
-  });
-
-  it('ignore the record of a member that was rolled back, and compare the keys that it runs with', async () => {
-    await startAll('-');
-    for (const keys of ['-', '-x', 'x-', 'x']) {
-      stop('c');
-      servers.set('c', { keys, isOldRelease: true, stopping: new AbortController() });
-      await startAll(keys, ['a', 'b']);
-    }
-    stop('b');
-    expect((await start('a', 'yx')).state).toContain('member c has other encryption keys');
   });
 
   it('do not wait for a stopped member, which is refused if it returns with its old keys', async () => {
