@@ -12,7 +12,7 @@ import { nameOf } from '../../apiserver/object-client/target.js';
 import type { WatchedCollection } from '../../client/list-watch/list-and-watch.js';
 import { watchStates } from '../../client/list-watch/watch-states.js';
 import { toMs } from './durations.js';
-import { returnsLookup } from './returns-lookup.js';
+import { observeAssertions } from './observe-assertions.js';
 import type { Waits } from './wait-types.js';
 
 interface Cluster {
@@ -78,16 +78,16 @@ const fromPredicate =
     return result ? true : result === undefined ? undefinedHint : '';
   };
 
-/**
- * Any falsy result other than `undefined` fails, so that a predicate cannot pass at once. An
- * assertion returns `undefined`, but so does a predicate that reads a missing field.
- */
+const noAssertionHint =
+  ": the function returned undefined, and no call of Jest's or Vitest's expect was seen; if it has other assertions, such as those of node:assert, end it with `return true`";
+
+/** An assertion returns `undefined`, but so does a predicate that reads a missing field. */
 const fromAssertion =
   <T>(assertion: (object: T) => unknown) =>
   async (object: T): Promise<true | string> => {
-    const result = await assertion(object);
-    const passes = result === undefined ? !returnsLookup(assertion) : Boolean(result);
-    return passes || `: the function returned ${inspect(result)}`;
+    const { result, hasAsserted } = await observeAssertions(() => assertion(object));
+    if (result === undefined) return hasAsserted || noAssertionHint;
+    return Boolean(result) || `: the function returned ${inspect(result)}`;
   };
 
 /** Errors of test frameworks can come from another realm, so `instanceof` would miss them. */

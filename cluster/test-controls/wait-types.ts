@@ -23,12 +23,12 @@ export interface Waits {
   ): Promise<Stored<T>>;
   /**
    * Waits until the object exists and `assertion` passes, and returns it. The function fails if it
-   * throws or returns a falsy value. `undefined` passes, unless the function is a single lookup
-   * such as `(o) => o.status?.ready`. For other conditions, use `until`.
+   * throws or returns a falsy value. `undefined` passes only if the function has called the `expect`
+   * of Jest or Vitest, so return `true` after other assertions, such as those of node:assert.
    * @param timeoutMs The time to wait. Default: 4 seconds.
    * @throws Error on timeout, with the assertion's last message and the report of `until`.
    * @example
-   *   await cluster.eventually(website, ({ status }) => assert.equal(status.phase, 'Ready'));
+   *   await cluster.eventually(website, ({ status }) => expect(status.phase).toBe('Ready'));
    */
   eventually<T extends object = UntypedObject>(
     ref: ObjectRef,
@@ -38,7 +38,7 @@ export interface Waits {
   /**
    * Repeats `assertion` until it passes.
    * @example
-   *   await cluster.eventually(() => assert.equal(cluster.requests({ verb: 'watch' }).length, 2));
+   *   await cluster.eventually(() => expect(cluster.requests({ verb: 'watch' })).toHaveLength(2));
    */
   eventually(assertion: () => unknown, timeoutMs?: Duration): Promise<void>;
   /**

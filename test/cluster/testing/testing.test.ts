@@ -174,6 +174,8 @@ describe('the waits of testCluster', () => {
     );
   });
 
+  const isReady = (object) => object.status?.ready;
+
   it.each([
     ['0', ({ data }) => Number(data.count)],
     ['null', ({ data }) => data.count.match(/1/)],
@@ -182,6 +184,9 @@ describe('the waits of testCluster', () => {
     ['undefined', (object) => object.status?.conditions?.some(({ type }) => type === 'Ready')],
     ['undefined', ({ status }) => status],
     ['undefined', async ({ data }) => data['ready']],
+    ['undefined', (object) => isReady(object)],
+    ['undefined', ({ metadata }) => metadata.finalizers && metadata.finalizers.includes('a')],
+    ['false', ({ data }) => expect(data.count).toBe('0') ?? data.count === '1'],
     [
       'undefined',
       function ({ data }) {
@@ -191,6 +196,19 @@ describe('the waits of testCluster', () => {
   ])('eventually() does not pass for a condition that returns %s', async (result, condition) => {
     const object = await cluster.client().create(configMap('a', { count: '0' }));
     await expect(cluster.eventually(object, condition, 1)).rejects.toThrow(`returned ${result}`);
+  });
+
+  it('eventually() counts an assertion after an await, but not those of other code', async () => {
+    const asserted = Promise.withResolvers();
+    const condition = cluster.eventually(() => asserted.promise, 1).catch(String);
+    await cluster.eventually(async () => {
+      await cluster.newNamespace();
+      expect(cluster.url).toMatch(/^https:/);
+      await cluster.newNamespace();
+    });
+    expect(cluster.url).toMatch(/^https:/);
+    asserted.resolve(undefined);
+    expect(await condition).toMatch(/returned undefined.*end it with `return true`/);
   });
 
   it('untilGone() rejects a ref that no object could match', async () => {
