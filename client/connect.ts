@@ -8,6 +8,7 @@ import { aSignal, aString, checkOptionTypes } from '../runtime/options/option-va
 import { systemTimer } from '../runtime/time/timer.js';
 import { ApiClient, kubectlMaxRetries } from './api-client.js';
 import { HttpBackend } from './http-backend.js';
+import { isTestClusterDeclared, untilTestClusterIsDeclared } from './test-isolation.js';
 import { HttpTransport } from './transport/http-transport.js';
 import {
   listedKubeconfigs,
@@ -56,6 +57,7 @@ const optionTypes = {
  * Returns a client for any Kubernetes API server. Without a kubeconfig in the options, it uses
  * $KUBECONFIG, or else the Pod's ServiceAccount. It never falls back to ~/.kube/config, which can
  * name a real cluster. The first request opens the connection, which needs no closing.
+ * A later call of `testCluster` disables the client, unless the options name its kubeconfig.
  *
  * @throws Error if there is no kubeconfig, if it is invalid, or if an option that selects the
  *   cluster is `undefined`.
@@ -70,8 +72,12 @@ export async function connect(options: ConnectOptions = {}): Promise<TypedClient
   checkOptionTypes(options, optionTypes);
   rejectUndefinedCluster(options);
   const { fieldManager = 'frontdesk-client', maxRetries = kubectlMaxRetries, signal } = options;
+  // This is decided before the first await, when findConfig reads the environment.
+  const mayReachOwnCluster = !namesKubeconfig(options) && !isTestClusterDeclared();
   const config = await findConfig(options);
-  const api = new ApiClient(await HttpTransport.open(config, systemTimer, signal), {
+  const opened = await HttpTransport.open(config, systemTimer, signal);
+  const transport = mayReachOwnCluster ? untilTestClusterIsDeclared(opened) : opened;
+  const api = new ApiClient(transport, {
     namespace: config.namespace,
     userAgent: encodeURI(fieldManager),
     maxRetries,
@@ -80,10 +86,12 @@ export async function connect(options: ConnectOptions = {}): Promise<TypedClient
   return client;
 }
 
+const namesKubeconfig = ({ kubeconfig, kubeconfigPath }: ConnectOptions): boolean =>
+  kubeconfig !== undefined || kubeconfigPath !== undefined;
+
 /** An unset variable or a missing `await` must not select another cluster, which may be a real one. */
 function rejectUndefinedCluster(options: ConnectOptions): void {
-  const hasKubeconfig = options.kubeconfig !== undefined || options.kubeconfigPath !== undefined;
-  const keys = hasKubeconfig
+  const keys = namesKubeconfig(options)
     ? (['context'] as const)
     : (['kubeconfig', 'kubeconfigPath', 'context'] as const);
   const unset = keys.find((key) => key in options && options[key] === undefined);

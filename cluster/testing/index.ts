@@ -41,7 +41,8 @@ const startTimeoutMs = 120_000;
 /**
  * Registers hooks that start a cluster before the file's tests and stop it afterwards. Call it
  * outside of any test, and use the result only in tests and hooks. From the call on, `KUBECONFIG`
- * names this cluster while it runs, and no cluster otherwise.
+ * names this cluster while it runs, and no cluster otherwise. A client that `connect()` has created
+ * from the environment before the call fails from then on.
  * @param framework The test framework's hooks. Omit it if they are global, as in jest.
  * @throws Error if no hooks are found.
  * @example

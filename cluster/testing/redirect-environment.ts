@@ -5,6 +5,7 @@ import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
+import { testClusterVariable } from '../../client/test-isolation.js';
 
 type Environment = Record<string, string | undefined>;
 
@@ -36,8 +37,10 @@ export function redirectEnvironment(kubeconfigPath: string): () => void {
 const inheritedEnvironment = (): Environment => runInThisContext('process.env') as Environment;
 
 function updateEnvironments(): void {
-  for (const env of new Set([process.env, inheritedEnvironment()]))
-    replaceVariables(env, isolatedEnvironment(kubeconfigPaths.at(-1) ?? noKubeconfig, env));
+  for (const env of new Set([process.env, inheritedEnvironment()])) {
+    const isolated = isolatedEnvironment(kubeconfigPaths.at(-1) ?? noKubeconfig, env);
+    replaceVariables(env, { ...isolated, [testClusterVariable]: 'true' });
+  }
 }
 
 function replaceVariables(env: Environment, variables: Environment): void {

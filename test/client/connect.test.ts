@@ -12,6 +12,7 @@ import {
   jest,
 } from '@jest/globals';
 import { connect } from '../../client/index.js';
+import { testClusterVariable } from '../../client/test-isolation.js';
 import { startCluster } from '../../cluster/index.js';
 import { systemTimeMs } from '../../runtime/time/clock.js';
 
@@ -31,6 +32,7 @@ afterAll(async () => {
 beforeEach(() => {
   delete process.env['KUBECONFIG'];
   delete process.env['KUBERNETES_SERVICE_HOST'];
+  Reflect.deleteProperty(process.env, testClusterVariable);
 });
 afterEach(() => jest.restoreAllMocks());
 
@@ -53,6 +55,21 @@ describe('connect', () => {
     expect(await userOf(await connect())).toBe('carol');
     const { kubeconfigPath } = cluster;
     expect(await userOf(await connect({ kubeconfigPath }))).toBe(await userOf(cluster.client()));
+  });
+
+  it('fails an open watch from KUBECONFIG once a test cluster is declared', async () => {
+    process.env['KUBECONFIG'] = cluster.kubeconfigPath;
+    const kind = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'default' };
+    const create = (name) =>
+      cluster.client().create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
+    await create('before');
+    const events = (await connect())
+      .watch(kind, { fieldSelector: 'metadata.name!=kube-root-ca.crt' })
+      [Symbol.asyncIterator]();
+    expect((await events.next()).value.object.metadata.name).toBe('before');
+    process.env[testClusterVariable] = 'true';
+    await create('after');
+    await expect(events.next()).rejects.toThrow('created before the call of testCluster');
   });
 
   it.each(['kubeconfig', 'kubeconfigPath', 'context'])(

@@ -4,7 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
+import { startCluster } from '../../../cluster/index.js';
 import { root } from '../../checkers/test-controller/sweep.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { configMap } from '../../support/objects/objects.js';
 import { useFiles } from '../../support/use-files.js';
 
 /** `note` records the cluster that a client in the test and a child process would reach. */
@@ -53,3 +56,48 @@ it("under Jest, only the worker's next file has the user's KUBECONFIG", async ()
   const args = [jest, '--config={"transform":{}}', '--runInBand', '--no-cache'];
   expect(await run(args)).toEqual([...notes, 'next own own']);
 }, 120_000);
+
+/** Jest loads the client again in a new registry. Node.js loads it as ESM, beside CommonJS. */
+const earlyClientFile = (framework: string, loadClient: string): string => `
+  const fs = require('node:fs');
+  const framework = ${framework};
+  const { connect, startInformer } = ${loadClient};
+  const kind = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'default' };
+  const ambient = connect();
+  const named = connect({ kubeconfigPath: process.env.KUBECONFIG });
+  const cluster = require(${testing}).testCluster({}, framework);
+  const note = (what, work) => work.then(() => 'works', (error) => error.message.match(/before the call of testCluster/) ? 'fails' : error)
+    .then((result) => fs.appendFileSync('notes', what + ' ' + result + '\\n'));
+  framework.it('uses the clients', async () => {
+    await note('delete', (await ambient).delete({ ...kind, name: 'a' }));
+    await note('informer', startInformer(await ambient, kind));
+    await note('named', (await named).get({ ...kind, name: 'a' }));
+    await note('later', (await connect()).create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } }));
+  }, 60000);`;
+
+const clientIn = (format: string): string =>
+  JSON.stringify(join(root, 'dist/bundle', format, 'client.js'));
+
+it.each([
+  ['node:test', "require('node:test')", `require(${clientIn('frontdesk')})`, ['a.test.js']],
+  [
+    'Jest',
+    'globalThis',
+    `require(${clientIn('commonjs')}); jest.resetModules()`,
+    [join(root, 'node_modules/jest/bin/jest.js'), '--config={"transform":{}}', '--runInBand'],
+  ],
+])(
+  "under %s, a client from before testCluster() cannot reach the user's cluster",
+  async (_, framework, loadClient, args) => {
+    const own = await startCluster({ objects: [configMap('a')] });
+    onTestFinished(() => own.stop());
+    useFiles({ 'a.test.js': earlyClientFile(framework, loadClient) });
+    expect(await run(args, { KUBECONFIG: own.kubeconfigPath })).toEqual([
+      'delete fails',
+      'informer fails',
+      'named works',
+      'later works',
+    ]);
+  },
+  120_000,
+);
