@@ -11,6 +11,7 @@ import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-objec
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { toInvocation } from '../../runtime/process/programs.js';
+import { applyPluginPolicy } from './plugin-policy.js';
 
 const group = 'client.authentication.k8s.io';
 
@@ -42,7 +43,7 @@ export async function runExecPlugin(
     ...Object.fromEntries(env.map(({ name = '', value = '' }) => [name, value])),
     KUBERNETES_EXEC_INFO: stringifyJson({ kind: 'ExecCredential', apiVersion, spec }),
   };
-  const invocation = toInvocation([command, ...args], { env: pluginEnv });
+  const invocation = toInvocation([await applyPluginPolicy(command), ...args], { env: pluginEnv });
   const child = spawn(invocation.file, invocation.args, {
     stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
     env: pluginEnv,

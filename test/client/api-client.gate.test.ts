@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { createServerCertificate } from '../../apiserver/pki/certificates.js';
 import { ApiClient } from '../../client/api-client.js';
@@ -317,6 +317,59 @@ describe('an exec plugin', () => {
     expect(await pluginInputs()).toEqual([
       { apiVersion, kind: 'ExecCredential', spec: { interactive: false } },
     ]);
+  });
+
+  async function useKuberc(fields) {
+    process.env.KUBERC = join(dir, 'kuberc');
+    onTestFinished(() => delete process.env.KUBERC);
+    const type = { apiVersion: 'kubectl.config.k8s.io/v1beta1', kind: 'Preference' };
+    await writeFile(process.env.KUBERC, JSON.stringify({ ...type, ...fields }));
+  }
+  const allow = (...entries) => ({
+    credentialPluginPolicy: 'Allowlist',
+    credentialPluginAllowlist: entries,
+  });
+
+  it.each([
+    [{ credentialPluginPolicy: 'DenyAll' }, 'credentialPluginPolicy is DenyAll'],
+    [{ credentialPluginPolicy: 'denyall' }, 'must be AllowAll, DenyAll or Allowlist'],
+    [{ credentialPluginAllowlist: [] }, 'needs credentialPluginPolicy: Allowlist'],
+    [{ credentialPluginPolicy: 'Allowlist' }, `add "command: ${process.execPath}"`],
+    [allow({}, { command: 'sh' }, { command: '/other/node' }), 'to credentialPluginAllowlist'],
+  ])('does not run if kuberc has %j', async (fields, message) => {
+    await useKuberc(fields);
+    await expect(send({ exec: exec({ token: 'x' }) })).rejects.toThrow(message);
+    expect(await pluginInputs()).toEqual([]);
+  });
+
+  it.each([
+    {},
+    { credentialPluginPolicy: 'AllowAll' },
+    allow({ command: process.execPath }),
+    allow({ command: 'sh' }, { name: basename(process.execPath) }),
+  ])('runs if kuberc has %j', async (fields) => {
+    await useKuberc(fields);
+    process.env.PATH = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`;
+    expect(await send({ exec: exec({ token: 'x' }) })).toEqual({ authorization: ['Bearer x'] });
+  });
+
+  it("runs the program that kuberc allows, and not one in the kubeconfig's PATH", async () => {
+    const command = basename(process.execPath);
+    await useKuberc(allow({ command }));
+    await writeFile(join(dir, command), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+    const config = exec({ token: 'x' }, { command });
+    config.env.push({ name: 'PATH', value: dir });
+    expect(await send({ exec: config })).toEqual({ authorization: ['Bearer x'] });
+  });
+
+  it.each([
+    ['KUBERC', 'off'],
+    ['KUBECTL_KUBERC', 'false'],
+  ])('ignores kuberc with %s=%s', async (name, value) => {
+    await useKuberc({ credentialPluginPolicy: 'DenyAll' });
+    process.env[name] = value;
+    onTestFinished(() => Reflect.deleteProperty(process.env, name));
+    expect(await send({ exec: exec({ token: 'x' }) })).toEqual({ authorization: ['Bearer x'] });
   });
 
   it('does not run if the user has a token', async () => {
