@@ -242,7 +242,7 @@ async function scrape(url, options = {}) {
   const get = url.startsWith('https:') ? httpsGet : httpGet;
   /** @type {import('node:http').IncomingMessage} */
   const response = await new Promise((resolve, reject) => {
-    get(`${url}/metrics`, options, resolve).on('error', reject);
+    get(`${url}/metrics`, { ...options, agent: false }, resolve).on('error', reject);
   });
   const body = await readText(response);
   if (response.statusCode !== 200) throw new Error(`${url}/metrics: ${body}`);

@@ -1,7 +1,9 @@
 // Reaches the console of a running `frontdesk learn`. Its URL and session cookie are in a file next
 // to $KUBECONFIG.
 import { readFile, writeFile } from 'node:fs/promises';
+import { request, type IncomingMessage } from 'node:http';
 import { dirname, join, resolve } from 'node:path';
+import { json } from 'node:stream/consumers';
 import type { ControlCommand } from '../../console/events.js';
 import { snapshot } from '../commands/snapshot.js';
 
@@ -35,13 +37,17 @@ export async function sendToConsole(command: ControlCommand): Promise<string> {
   // The console's process has another working directory.
   const sent = command.type === 'restore' ? { ...command, file: resolve(command.file) } : command;
   const headers = { 'Content-Type': 'application/json', Cookie: cookie };
-  const request = { method: 'POST', headers, body: JSON.stringify(sent) };
-  const response = await fetch(new URL('commands', url), request).catch((cause: unknown) => {
+  const response = await new Promise<IncomingMessage>((onResponse, onError) => {
+    // With NODE_USE_ENV_PROXY, fetch() and the global agent would send the cookie to a proxy.
+    request(new URL('commands', url), { method: 'POST', headers, agent: false }, onResponse)
+      .on('error', onError)
+      .end(JSON.stringify(sent));
+  }).catch((cause: unknown) => {
     throw new Error('frontdesk learn is no longer running', { cause });
   });
   // Safe because the console's confirmations and errors have this shape.
-  const { message } = (await response.json()) as { message: string };
-  if (!response.ok) throw new Error(message);
+  const { message } = (await json(response)) as { message: string };
+  if (response.statusCode !== 200) throw new Error(message);
   return message;
 }
 

@@ -142,7 +142,8 @@ async function createRequest(url: URL, signal: AbortSignal): Promise<ClientReque
     return httpsRequest(url, { headers, signal, createConnection: () => socket });
   }
   const proxy = chooseProxy(url);
-  if (proxy === undefined) return httpRequest(url, { headers, signal });
+  // With NODE_USE_ENV_PROXY, the global agents would choose a proxy by rules of their own.
+  if (proxy === undefined) return httpRequest(url, { headers, signal, agent: false });
   // Most proxies refuse a tunnel to port 80, so they get the whole URL (RFC 9112, section 3.2.2).
   const credentials = decodeURIComponent(`${proxy.username}:${proxy.password}`);
   const authorization = credentials !== ':' && {
@@ -153,6 +154,7 @@ async function createRequest(url: URL, signal: AbortSignal): Promise<ClientReque
     path: url.origin + url.pathname + url.search,
     headers: { ...headers, ...authorization },
     signal,
+    agent: false,
   });
 }
 

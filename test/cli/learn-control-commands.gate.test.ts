@@ -1,12 +1,16 @@
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
+import { createServer, setGlobalProxyFromEnv } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, jest } from '@jest/globals';
-import { writeConsoleAddress } from '../../cli/learn/console-address.js';
+import { sendToConsole, writeConsoleAddress } from '../../cli/learn/console-address.js';
 import { learn } from '../../cli/learn/learn.js';
+import { onTestFinished } from '../support/cleanup.js';
+import { startBackend } from '../support/mock-servers/backend-server.js';
+import { startForwardProxy } from '../support/network/forward-proxy.js';
+import { useFiles } from '../support/use-files.js';
 
 it('learn heal heals one member, or all and waits for a leader', async () => {
   const received = [];
@@ -47,4 +51,14 @@ it('learn heal heals one member, or all and waits for a leader', async () => {
     server.closeAllConnections();
     await rm(dir, { recursive: true });
   }
+});
+
+it("a control command sends the console's cookie to no proxy, even with NODE_USE_ENV_PROXY", async () => {
+  const [proxy, server] = await Promise.all([startForwardProxy(), startBackend()]);
+  server.handle = (_, response) => response.end(JSON.stringify({ message: 'Healing.' }));
+  useFiles({ 'page.json': { url: `http://127.0.0.1:${server.port}/`, cookie: 'session=test' } });
+  process.env.KUBECONFIG = 'kubeconfig';
+  onTestFinished(setGlobalProxyFromEnv({ HTTP_PROXY: proxy.url }));
+  expect(await sendToConsole({ type: 'heal', member: 'all' })).toBe('Healing.');
+  expect(proxy.requests).toEqual([]);
 });

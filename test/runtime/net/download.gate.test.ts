@@ -1,6 +1,8 @@
+import { setGlobalProxyFromEnv } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { download } from '../../../runtime/net/download.js';
+import { onTestFinished } from '../../support/cleanup.js';
 import { startBackend } from '../../support/mock-servers/backend-server.js';
 import { root, serverOf } from '../../support/certificates/ca-hierarchy.js';
 import { startForwardProxy } from '../../support/network/forward-proxy.js';
@@ -96,6 +98,8 @@ describe('download with a proxy', () => {
   it('sends an http:// URL to the proxy with its credentials, unless it is on loopback', async () => {
     const [proxy, { url, requests }] = await Promise.all([startForwardProxy(), serve(ok)]);
     process.env.HTTP_PROXY = proxy.url.replace('//', '//me:secret@');
+    // This has the effect of NODE_USE_ENV_PROXY=1.
+    onTestFinished(setGlobalProxyFromEnv({ HTTP_PROXY: process.env.HTTP_PROXY }));
     const remote = url.replace('127.0.0.1', 'files.test');
     expect([await read(remote), await read(url)]).toEqual(['ok', 'ok']);
     expect(proxy.requests).toEqual([
