@@ -1,16 +1,9 @@
-// Creates X.509 v3 CA, server and client certificates (RFC 5280) with P-256 keys. node:crypto
+// Creates X.509 v3 CA, server and client certificates (RFC 5280). New keys are P-256. node:crypto
 // generates keys and signs, and the rest is encoded as DER here, because loading the ASN.1 packages
 // would slow every startCluster(). This module is imported only when a certificate is needed.
-import {
-  createECDH,
-  createHash,
-  createPrivateKey,
-  createPublicKey,
-  randomBytes,
-  sign,
-  type KeyObject,
-} from 'node:crypto';
+import { createECDH, createPrivateKey, createPublicKey, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';
+import { contentOf } from './der-reader.js';
 import {
   bitString,
   oid,
@@ -26,6 +19,7 @@ import {
   type Der,
 } from './der-writer.js';
 import { isIpSan } from './serving-sans.js';
+import { computeKeyIdentifier, createSigner, getSigner, signers, type Signer } from './signer.js';
 
 /** A certificate and its private key, in PEM. */
 export interface KeyPair {
@@ -44,7 +38,6 @@ export interface Validity {
 }
 
 const oids = {
-  ecdsaWithSha256: '1.2.840.10045.4.3.2',
   ecPublicKey: '1.2.840.10045.2.1',
   p256: '1.2.840.10045.3.1.7',
   commonName: '2.5.4.3',
@@ -59,39 +52,22 @@ const oids = {
   clientAuth: '1.3.6.1.5.5.7.3.2',
 } as const;
 
-interface Signer {
-  readonly key: KeyObject;
-  readonly identifier: Der;
-}
-
-/** Caches the parsed key of each CA, because parsing the PEM takes ten times as long as signing. */
-const signers = new WeakMap<KeyPair, Signer>();
-
-function getSigner(ca: KeyPair): Signer {
-  const cached = signers.get(ca);
-  if (cached !== undefined) return cached;
-  const key = createPrivateKey(ca.key);
-  const publicKey = createPublicKey(key).export({ type: 'spki', format: 'der' });
-  const signer = { key, identifier: keyIdentifier(publicKey) };
-  signers.set(ca, signer);
-  return signer;
-}
-
 /** Creates a CA for `key`, a private key in PEM, or for a new key. */
 export function createCa(commonName: string, validity: Validity, key?: string): KeyPair {
   const keys = loadOrGenerateKeys(key);
-  const signer = { key: createPrivateKey(keys.pem), identifier: keyIdentifier(keys.publicKey) };
+  const subject = { commonName };
+  const identifier = computeKeyIdentifier(keys.publicKey);
+  const signer = createSigner(distinguishedName(subject), identifier, createPrivateKey(keys.pem));
   const ca = issue({
-    subject: { commonName },
-    issuer: { commonName },
+    subject,
     keys,
-    signingKey: signer.key,
+    signer,
     validity,
     extensions: [
       extension(oids.constraints, sequence(booleanTrue), true),
       // digitalSignature, keyCertSign, cRLSign
       extension(oids.keyUsage, bitString(Uint8Array.of(0b1000_0110), 1), true),
-      extension(oids.subjectKey, octetString(signer.identifier)),
+      extension(oids.subjectKey, octetString(identifier)),
     ],
   });
   signers.set(ca, signer);
@@ -101,12 +77,11 @@ export function createCa(commonName: string, validity: Validity, key?: string): 
 /** Creates a server certificate for the given DNS names and IP addresses, by default with a new key. */
 export function createServerCertificate(
   ca: KeyPair,
-  caName: string,
   commonName: string,
   hosts: readonly string[],
   { key, ...validity }: Validity & { readonly key?: string | undefined },
 ): KeyPair {
-  return createLeaf(ca, caName, { subject: { commonName }, validity, key }, [
+  return createLeaf(ca, { subject: { commonName }, validity, key }, [
     extension(oids.extendedUsage, sequence(oid(oids.serverAuth))),
     extension(oids.subjectAltName, sequence(...hosts.map(generalName))),
   ]);
@@ -115,12 +90,11 @@ export function createServerCertificate(
 /** Creates a client certificate. The CN is the user name, and each O is a group. */
 export function createClientCertificate(
   ca: KeyPair,
-  caName: string,
   subject: Subject,
   validity: Validity,
   key?: string,
 ): KeyPair {
-  return createLeaf(ca, caName, { subject, validity, key }, [
+  return createLeaf(ca, { subject, validity, key }, [
     extension(oids.extendedUsage, sequence(oid(oids.clientAuth))),
   ]);
 }
@@ -128,12 +102,11 @@ export function createClientCertificate(
 /** Creates a certificate with a new key that is valid for both a server and a client. */
 export function createPeerCertificate(
   ca: KeyPair,
-  caName: string,
   subject: Subject,
   host: string,
   validity: Validity,
 ): KeyPair {
-  return createLeaf(ca, caName, { subject, validity, key: undefined }, [
+  return createLeaf(ca, { subject, validity, key: undefined }, [
     extension(oids.extendedUsage, sequence(oid(oids.serverAuth), oid(oids.clientAuth))),
     extension(oids.subjectAltName, sequence(generalName(host))),
   ]);
@@ -146,22 +119,20 @@ function loadOrGenerateKeys(key: string | undefined): GeneratedKeys {
 
 function createLeaf(
   ca: KeyPair,
-  caName: string,
   { subject, validity, key }: { subject: Subject; validity: Validity; key: string | undefined },
   extensions: readonly Der[],
 ): KeyPair {
   const signer = getSigner(ca);
   return issue({
     subject,
-    issuer: { commonName: caName },
     keys: loadOrGenerateKeys(key),
-    signingKey: signer.key,
+    signer,
     validity,
     extensions: [
       extension(oids.constraints, sequence(), true),
       // digitalSignature
       extension(oids.keyUsage, bitString(Uint8Array.of(0b1000_0000), 7), true),
-      extension(oids.authorityKey, sequence(implicit(0, signer.identifier))),
+      extension(oids.authorityKey, sequence(implicit(0, signer.keyIdentifier))),
       ...extensions,
     ],
   });
@@ -191,22 +162,23 @@ const extendedUsages: Readonly<Record<string, string>> = {
 };
 
 /** Signs a certificate for a CSR and returns it in PEM. The result is never a CA. */
-export const signCsr = (ca: KeyPair, caName: string, template: CertificateTemplate): string =>
-  signTemplate(ca, caName, template, { isCa: false });
+export const signCsr = (ca: KeyPair, template: CertificateTemplate): string =>
+  signTemplate(ca, template, { isCa: false });
 
 export interface PublicKeyRequest extends Omit<CertificateTemplate, 'subject' | 'subjectAltNames'> {
   readonly subject: Subject;
-  /** DNS names and IP addresses. */
-  readonly hosts: readonly string[];
+  readonly dnsNames: readonly string[];
+  readonly ipAddresses: readonly string[];
   readonly isCa: boolean;
 }
 
 /** Signs a certificate for a key of any type, and returns it in PEM. */
-export function signPublicKey(ca: KeyPair, caName: string, request: PublicKeyRequest): string {
-  const { subject, hosts, isCa } = request;
-  const subjectAltNames = hosts.length === 0 ? undefined : sequence(...hosts.map(generalName));
+export function signPublicKey(ca: KeyPair, request: PublicKeyRequest): string {
+  const { subject, dnsNames, ipAddresses, isCa } = request;
+  const names = [...dnsNames.map(dnsName), ...ipAddresses.map(ipAddress)];
+  const subjectAltNames = names.length === 0 ? undefined : sequence(...names);
   const template = { ...request, subject: distinguishedName(subject), subjectAltNames };
-  return signTemplate(ca, caName, template, { isCa });
+  return signTemplate(ca, template, { isCa });
 }
 
 export const isSupportedUsage = (usage: string): boolean =>
@@ -216,7 +188,6 @@ const keyCertSignBit = 5;
 
 function signTemplate(
   ca: KeyPair,
-  caName: string,
   template: CertificateTemplate,
   { isCa }: { readonly isCa: boolean },
 ): string {
@@ -232,8 +203,7 @@ function signTemplate(
     subject,
     publicKey,
     validity,
-    issuer: { commonName: caName },
-    signingKey: signer.key,
+    signer,
     extensions: [
       extension(oids.constraints, isCa ? sequence(booleanTrue) : sequence(), true),
       ...(mask === 0
@@ -242,18 +212,21 @@ function signTemplate(
       ...(extendedUsageOids.length === 0
         ? []
         : [extension(oids.extendedUsage, sequence(...extendedUsageOids.map(oid)))]),
-      extension(oids.authorityKey, sequence(implicit(0, signer.identifier))),
-      ...(subjectAltNames === undefined ? [] : [extension(oids.subjectAltName, subjectAltNames)]),
+      extension(oids.authorityKey, sequence(implicit(0, signer.keyIdentifier))),
+      ...(isCa ? [extension(oids.subjectKey, octetString(computeKeyIdentifier(publicKey)))] : []),
+      // RFC 5280 §4.2.1.6 makes the names critical if they alone identify the subject.
+      ...(subjectAltNames === undefined
+        ? []
+        : [extension(oids.subjectAltName, subjectAltNames, contentOf(subject).length === 0)]),
     ],
   });
 }
 
 interface IssueOptions {
   readonly subject: Subject;
-  readonly issuer: Subject;
   /** The subject's key pair. */
   readonly keys: GeneratedKeys;
-  readonly signingKey: KeyObject;
+  readonly signer: Signer;
   readonly validity: Validity;
   readonly extensions: readonly Der[];
 }
@@ -270,19 +243,19 @@ const issue = ({ subject, keys, ...request }: IssueOptions): KeyPair => ({
 type SignOptions = Omit<IssueOptions, 'subject' | 'keys'> &
   Pick<CertificateTemplate, 'subject' | 'publicKey'>;
 
-function signCertificate({ validity, ...request }: SignOptions): string {
-  const algorithm = sequence(oid(oids.ecdsaWithSha256));
+function signCertificate({ validity, signer, ...request }: SignOptions): string {
+  const { algorithm } = signer;
   const body = sequence(
     explicit(0, integer(Uint8Array.of(2))), // version 3
     integer(serialNumber()),
     algorithm,
-    distinguishedName(request.issuer),
+    signer.name,
     sequence(time(validity.notBeforeMs), time(validity.notAfterMs)),
     request.subject,
     request.publicKey,
     explicit(3, sequence(...request.extensions)),
   );
-  const signature = bitString(sign('sha256', body, request.signingKey));
+  const signature = bitString(sign(signer.hash, body, signer.key));
   return pem('CERTIFICATE', sequence(body, algorithm, signature));
 }
 
@@ -300,16 +273,16 @@ function distinguishedName({ organizations = [], commonName }: Subject): Der {
   const rdn = (type: string, value: string): Der => set(sequence(oid(type), utf8String(value)));
   return sequence(
     ...organizations.map((name) => rdn(oids.organization, name)),
-    rdn(oids.commonName, commonName),
+    ...(commonName === '' ? [] : [rdn(oids.commonName, commonName)]),
   );
 }
 
 const extension = (type: string, value: Der, isCritical = false): Der =>
   sequence(oid(type), ...(isCritical ? [booleanTrue] : []), octetString(value));
 
-/** Encodes a SAN as a dNSName or an iPAddress. */
-const generalName = (host: string): Der =>
-  isIpSan(host) ? implicit(7, addressBytes(host)) : implicit(2, Buffer.from(host));
+const dnsName = (name: string): Der => implicit(2, Buffer.from(name));
+const ipAddress = (address: string): Der => implicit(7, addressBytes(address));
+const generalName = (host: string): Der => (isIpSan(host) ? ipAddress(host) : dnsName(host));
 
 function addressBytes(address: string): Der {
   if (isIPv4(address)) return Uint8Array.from(address.split('.'), Number);
@@ -359,12 +332,6 @@ function generateKeys(): GeneratedKeys {
     pem: pem('EC PRIVATE KEY', sequence(version, octetString(secret), curve, explicit(1, point))),
   };
 }
-
-/**
- * Follows method 1 of RFC 5280 §4.2.1.2, but over the whole SubjectPublicKeyInfo. Any stable digest
- * is allowed.
- */
-const keyIdentifier = (publicKey: Der): Der => createHash('sha1').update(publicKey).digest();
 
 function pem(label: string, der: Der): string {
   const lines =

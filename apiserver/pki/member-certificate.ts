@@ -28,7 +28,7 @@ export async function issueMemberCertificate(ca: KeyPair): Promise<KeyPair> {
   const { validFrom, validTo } = new X509Certificate(ca.certificate);
   const validity = { notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
   const subject = { commonName: 'frontdesk:member', organizations: [membersGroup, mastersGroup] };
-  const leaf = createPeerCertificate(ca, caCommonName, subject, memberServerName, validity);
+  const leaf = createPeerCertificate(ca, subject, memberServerName, validity);
   return { certificate: leaf.certificate + ca.certificate, key: leaf.key };
 }
 
@@ -44,9 +44,13 @@ export function checkMemberRole(certificate: X509Certificate): string | undefine
 /**
  * Returns the reason to reject a certificate that a user or kubelet can obtain with a CSR. An
  * operator's CA bundle for a peer or etcd port may include the cluster's CA, which signs those.
+ * @param ownCa The CA in pki/, which the operator may have supplied. Undefined before it is generated.
  */
-export function rejectUsersAndKubelets(certificate: X509Certificate): string | undefined {
-  if (certificate.issuer !== `CN=${caCommonName}`) return undefined;
+export function rejectUsersAndKubelets(
+  certificate: X509Certificate,
+  ownCa: X509Certificate | undefined,
+): string | undefined {
+  if (![`CN=${caCommonName}`, ownCa?.subject].includes(certificate.issuer)) return undefined;
   const { subject, ext_key_usage: usages = [] } = certificate.toLegacyObject();
   // Every signer grants exactly one extended usage, though a CSR may repeat it.
   if (new Set(usages).size !== 1) return undefined;

@@ -15,10 +15,12 @@ import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isRecord } from '../../runtime/options/fields.js';
 import { dayMs } from '../../runtime/time/time-units.js';
+import { pemBlocks } from '../apimachinery/pem.js';
 import { decodeText } from '../apimachinery/text-encoding.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
+import { parsePrivateKey } from './pem-file.js';
 import { isIpSan } from './serving-sans.js';
 import { loadOnDemand } from '../../runtime/process/file-descriptors.js';
 import { syncPath } from '../../runtime/files/sync-path.js';
@@ -28,6 +30,11 @@ const loadCertificates = loadOnDemand(() => import('./certificates.js'));
 export interface Pki {
   /** The CA certificate that clients trust, in PEM. */
   readonly authority: string;
+  /**
+   * The CAs above a supplied intermediate CA, in PEM. Some clients need them to verify the server,
+   * but the server never trusts them.
+   */
+  readonly authorityIssuers: string;
   readonly serving: KeyPair;
   /** The admin client certificate (CN=kubernetes-admin, O=system:masters). */
   readonly admin: KeyPair;
@@ -42,6 +49,8 @@ export interface PkiOptions {
   readonly persists: boolean;
   /** The DNS names and IP addresses that the serving certificate must cover. */
   readonly hosts: readonly string[];
+  /** True if the flags name a serving certificate, so that the CA need not permit `hosts`. */
+  readonly hasOtherServingCertificate?: boolean;
   readonly nowMs: number;
   /**
    * The PKI in use. Its leaf certificates are renewed near expiry, but not its CA certificate, which
@@ -63,8 +72,12 @@ export const adminName = 'kubernetes-admin';
 export async function openPki(options: PkiOptions): Promise<Pki> {
   const { directory, hosts, nowMs, current } = options;
   const ca = current
-    ? { certificate: current.authority, key: current.authorityKey }
-    : await openCa(options, 'ca', caCommonName);
+    ? {
+        certificate: current.authority,
+        key: current.authorityKey,
+        issuers: current.authorityIssuers,
+      }
+    : await openClusterCa(options);
   const openLeaf = async (
     fileName: string,
     inUse: KeyPair | undefined,
@@ -85,15 +98,21 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
   const [serving, admin] = await Promise.all([
     openLeaf('apiserver', current?.serving, hosts, async (key) => {
       const { createServerCertificate } = await loadCertificates();
-      return createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, { ...period, key });
+      return createServerCertificate(ca, 'kube-apiserver', hosts, { ...period, key });
     }),
     openLeaf('admin', current?.admin, [], async (key) => {
       const { createClientCertificate } = await loadCertificates();
       const subject = { commonName: adminName, organizations: [mastersGroup] };
-      return createClientCertificate(ca, caCommonName, subject, period, key);
+      return createClientCertificate(ca, subject, period, key);
     }),
   ]);
-  return { authority: ca.certificate, authorityKey: ca.key, serving, admin };
+  return {
+    authority: ca.certificate,
+    authorityKey: ca.key,
+    authorityIssuers: ca.issuers ?? '',
+    serving,
+    admin,
+  };
 }
 
 /**
@@ -107,7 +126,12 @@ export async function issueClientCertificate(
 ): Promise<KeyPair> {
   const { createClientCertificate } = await loadCertificates();
   const issuer = { certificate: authority, key: authorityKey };
-  return createClientCertificate(issuer, caCommonName, subject, validity(nowMs, leafValidityDays));
+  return createClientCertificate(issuer, subject, validity(nowMs, leafValidityDays));
+}
+
+interface Ca extends KeyPair {
+  /** The certificates that follow a supplied CA's own in its file. */
+  readonly issuers?: string;
 }
 
 /** Loads a CA, and generates or extends it if necessary. */
@@ -115,12 +139,13 @@ export async function openCa(
   options: Pick<PkiOptions, 'directory' | 'persists' | 'nowMs'>,
   fileName: string,
   commonName: string,
-): Promise<KeyPair> {
+): Promise<Ca> {
   const { directory, nowMs } = options;
   const stored = await readNamedPair(directory, fileName);
   if (stored && directory !== undefined) {
     checkCaKey(stored, join(directory, fileName));
-    if (isFresh(stored, nowMs) || !isGeneratedCa(stored, commonName)) return stored;
+    if (!isGeneratedCa(stored, commonName)) return separateIssuers(stored);
+    if (isFresh(stored, nowMs)) return stored;
   }
   // The key is kept even if its certificate is missing.
   const key = directory && (await readFileIfExists(join(directory, `${fileName}.key`)));
@@ -128,6 +153,31 @@ export async function openCa(
   const ca = (await loadCertificates()).createCa(commonName, period, key);
   await saveNamedPair(options, fileName, ca);
   return ca;
+}
+
+const certificatesIn = (pem: string): readonly string[] =>
+  [...pemBlocks(pem)]
+    .filter(({ label }) => label === 'CERTIFICATE')
+    .map(({ text }) => `${text.trimEnd()}\n`);
+
+/** Trusting the root in the file would admit the clients of all its other intermediate CAs. */
+function separateIssuers({ certificate, key }: KeyPair): Ca {
+  const [own = certificate, ...issuers] = certificatesIn(certificate);
+  return { certificate: own, key, issuers: issuers.join('') };
+}
+
+/** @throws Error if the operator has supplied a CA whose certificates would not verify. */
+async function openClusterCa(options: PkiOptions): Promise<Ca> {
+  const { directory, hosts, hasOtherServingCertificate = false, nowMs } = options;
+  const ca = await openCa(options, 'ca', caCommonName);
+  if (directory === undefined || ca.issuers === undefined) return ca;
+  const { findCaProblem } = await import('./supplied-ca.js');
+  const problem = await findCaProblem(ca, hasOtherServingCertificate ? [] : hosts, nowMs);
+  if (problem === undefined) return ca;
+  throw new Error(
+    `${join(directory, 'ca.crt')} cannot be the server's CA: ${problem}. ` +
+      'Supply another CA, or move ca.crt and ca.key away to have one generated',
+  );
 }
 
 /**
@@ -170,7 +220,7 @@ export function createCsrSigner({ authority, authorityKey }: Pki): CsrSigner {
   const pair = { certificate: authority, key: authorityKey };
   return async (template) => {
     const { signCsr } = await loadCertificates();
-    return signCsr(pair, caCommonName, template);
+    return signCsr(pair, template);
   };
 }
 
@@ -194,6 +244,10 @@ export const isUsable = (pair: KeyPair, hosts: readonly string[], nowMs: number)
 /** Only the operator knows which file is right. An earlier key may be a compromised one. */
 function checkCaKey(ca: KeyPair, basePath: string): void {
   if (isMatching(ca)) return;
+  if (certificatesIn(ca.certificate).some((certificate) => isMatching({ ...ca, certificate })))
+    throw new Error(
+      `${basePath}.crt must start with the certificate of ${basePath}.key; move the other certificates behind it`,
+    );
   const replacedPath = replacedPathOf(`${basePath}.crt`, ca.key);
   const remedy = existsSync(replacedPath)
     ? `it belongs to a CA that was replaced. To return to that CA, rename ${replacedPath} to ${basePath}.crt`
@@ -202,8 +256,10 @@ function checkCaKey(ca: KeyPair, basePath: string): void {
 }
 
 function isIssuedBy(pair: KeyPair, ca: KeyPair): boolean {
-  const { publicKey } = new X509Certificate(ca.certificate);
-  return new X509Certificate(pair.certificate).verify(publicKey);
+  const issuer = new X509Certificate(ca.certificate);
+  const leaf = new X509Certificate(pair.certificate);
+  // A supplied CA can get another name or key identifier, and keep its key.
+  return leaf.checkIssued(issuer) && leaf.verify(issuer.publicKey);
 }
 
 function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
@@ -260,7 +316,7 @@ export async function readPair(
 
 /** Throws if the key is damaged. It may still parse, with public and private parts that differ. */
 export function checkPrivateKey(pem: string): void {
-  const key = createPrivateKey(pem);
+  const key = parsePrivateKey(pem);
   const data = Buffer.from('test');
   if (!verify(null, data, key, sign(null, data, key))) throw new Error('the key cannot sign');
 }

@@ -33,7 +33,7 @@ async function generate(
   const period = validity(nowMs, validityDays);
   const name = `${commonName}-auto-tls`;
   const ca = createCa(name, period, storedKey);
-  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, {
+  const { certificate, key } = createServerCertificate(ca, commonName, hosts, {
     ...period,
     key: ca.key,
   });

@@ -7,7 +7,7 @@ import { syncDataSubdirectory, type MemberStorage } from '../../store/index.js';
 import type { Config } from '../flags/config.js';
 import { openServiceAccountTokens } from './auth/service-account-keys.js';
 import { openCaBundle } from './certs/ca-bundle.js';
-import { readCredentials } from './certs/credential-files.js';
+import { readCredentials, servingFilesOf } from './certs/credential-files.js';
 import { checkReplaceable } from './certs/replaceable-kubeconfig.js';
 import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.js';
 import { openTransport } from './storage-backend/peer-transport.js';
@@ -47,6 +47,7 @@ export const nodeHost: ServerHost = {
           ...config.tlsSans,
         ]),
       ],
+      hasOtherServingCertificate: servingFilesOf(config) !== undefined,
     });
     if (writtenDir !== undefined) ignoreInGit(writtenDir, writtenNames.pki);
     return pki;

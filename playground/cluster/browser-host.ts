@@ -33,7 +33,13 @@ const admin = {
   extra: {},
 };
 const noKeyPair = { certificate: '', key: '' };
-const noPki = { authority: '', authorityKey: '', serving: noKeyPair, admin: noKeyPair };
+const noPki = {
+  authority: '',
+  authorityKey: '',
+  authorityIssuers: '',
+  serving: noKeyPair,
+  admin: noKeyPair,
+};
 
 const emptyCaBundle: CaBundle = {
   caCertificates: [],

@@ -36,7 +36,7 @@ export interface Usage {
 
 const validity = { notBeforeMs: Date.now() - 86_400_000, notAfterMs: Date.now() + 86_400_000 };
 const ca = createCa('bench-ca', validity);
-const serving = createServerCertificate(ca, 'bench-ca', 'bench', ['127.0.0.1'], validity);
+const serving = createServerCertificate(ca, 'bench', ['127.0.0.1'], validity);
 export const msPerClockTick = 10;
 /** A server is idle if it uses less than a twentieth of a core in an interval of this length. */
 const idleIntervalMs = 150;

@@ -193,8 +193,8 @@ async function writeTls(): Promise<{
   client: { ca: string; cert: string; key: string };
 }> {
   const authority = createCa('test-ca', validity);
-  const server = createServerCertificate(authority, 'test-ca', 'etcd', ['127.0.0.1'], validity);
-  const client = createClientCertificate(authority, 'test-ca', { commonName: 'root' }, validity);
+  const server = createServerCertificate(authority, 'etcd', ['127.0.0.1'], validity);
+  const client = createClientCertificate(authority, { commonName: 'root' }, validity);
   const write = async (name: string, text: string): Promise<string> => {
     const path = join(etcdWorkDir, name);
     await writeFile(path, text, { mode: 0o600 });

@@ -190,7 +190,7 @@ it.each([
   [2020, 'has expired'],
 ])("the error for a server's certificate of %i names the clock", async (year, problem) => {
   const validity = { notBeforeMs: Date.UTC(year, 0), notAfterMs: Date.UTC(year, 1) };
-  const issued = createServerCertificate(team, 'team', 'server', ['kubernetes'], validity);
+  const issued = createServerCertificate(team, 'server', ['kubernetes'], validity);
   const server = createServer({ cert: issued.certificate, key: issued.key }, echo);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close());

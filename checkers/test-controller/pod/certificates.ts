@@ -3,6 +3,7 @@
 // (https://cert-manager.io/docs/usage/certificate), and the CA goes to the webhooks that ask for it
 // (https://cert-manager.io/docs/concepts/ca-injector).
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { isIP } from 'node:net';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
   getObject,
@@ -104,13 +105,20 @@ function chooseKeyEncoding(spec: JsonObject, key: KeyObject): 'pkcs1' | 'sec1' |
 
 function createSecretData(certificate: KubeObject, ca: KeyPair): Record<string, string> {
   const spec = getObject(certificate, 'spec') ?? {};
-  const commonName = getString(spec, 'commonName') || (certificate.metadata.name ?? '');
+  const commonName = getString(spec, 'commonName');
+  const ipAddresses = getStrings(spec, 'ipAddresses');
+  const invalid = ipAddresses.find((address) => isIP(address) === 0);
+  if (invalid !== undefined)
+    throw new Error(
+      `Certificate ${certificate.metadata.name ?? ''}: ${stringifyJson(invalid)} in spec.ipAddresses is not an IP address`,
+    );
   const usages = getStrings(spec, 'usages');
   const { publicKey, privateKey } = keyPairOf(certificate);
   const key = privateKey.export({ format: 'pem', type: chooseKeyEncoding(spec, privateKey) });
-  const signed = signPublicKey(ca, caName, {
+  const signed = signPublicKey(ca, {
     subject: { commonName, organizations: getStrings(spec, 'subject', 'organizations') },
-    hosts: [...getStrings(spec, 'dnsNames'), ...getStrings(spec, 'ipAddresses'), commonName],
+    dnsNames: getStrings(spec, 'dnsNames'),
+    ipAddresses,
     publicKey: publicKey.export({ format: 'der', type: 'spki' }),
     usages: usages.length > 0 ? usages : defaultUsages,
     isCa: spec['isCA'] === true,

@@ -88,13 +88,11 @@ export async function openCaBundle(
     get caCertificates() {
       return caCertificates;
     },
-    // A user-provided serving certificate is trusted directly. Otherwise clients trust the CAs of
-    // all servers.
     get serverCaPem() {
-      return credentials.serving?.certificate ?? caCertificates.join('');
+      return toServerBundle(caCertificates, credentials, pki);
     },
     get bundle() {
-      return credentials.serving?.certificate ?? [...caCertificates].sort().join('');
+      return toServerBundle(caCertificates.toSorted(), credentials, pki);
     },
     get authenticationInfo() {
       return buildAuthenticationInfo(config, credentials, caCertificates);
@@ -116,6 +114,10 @@ export async function openCaBundle(
     },
   };
 }
+
+/** A user-provided serving certificate is trusted directly. Otherwise clients trust all servers' CAs. */
+const toServerBundle = (serverCas: readonly string[], { serving }: Credentials, pki: Pki): string =>
+  serving?.certificate ?? serverCas.join('') + pki.authorityIssuers;
 
 function applyTrust(
   { listener, authenticator }: CaConsumers,

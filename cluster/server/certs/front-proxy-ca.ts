@@ -44,8 +44,6 @@ export async function openFrontProxyCa(
       });
   const subject = { commonName: frontProxyClientName };
   return issueOnDemand((nowMs) =>
-    Promise.resolve(
-      createClientCertificate(ca, frontProxyCaName, subject, validity(nowMs, leafValidityDays)),
-    ),
+    Promise.resolve(createClientCertificate(ca, subject, validity(nowMs, leafValidityDays))),
   );
 }

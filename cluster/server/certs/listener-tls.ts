@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
 import { rejectUsersAndKubelets } from '../../../apiserver/pki/member-certificate.js';
+import { readPair } from '../../../apiserver/pki/pki.js';
 import { isUnspecified, machineSans } from '../../../apiserver/pki/serving-sans.js';
 import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/self-signed.js';
 import { UsageError } from '../../flags/config.js';
@@ -33,6 +34,8 @@ export interface TlsRequest {
   readonly listenUrls: readonly string[];
   /** The directory for a generated certificate. If undefined, it is not persisted. */
   readonly directory: string | undefined;
+  /** The data directory whose CA signs the CSRs of users and kubelets. */
+  readonly dataDir?: string | undefined;
 }
 
 /**
@@ -62,9 +65,16 @@ export async function readListenerTls(request: TlsRequest): Promise<ListenerTls 
   // Only `frontdesk etcd` has limits, and it signs no CSRs.
   const rules = files.limits
     ? readTlsRules(files.limits, crlFlags[listenerType])
-    : { checkCertificate: rejectUsersAndKubelets };
+    : await readClusterRules(request.dataDir);
   // As in etcd, setting a trusted CA implies that client certificates are required.
   return { ...pair, trusted, requiresClientCert: trusted !== undefined, rules };
+}
+
+async function readClusterRules(dataDir: string | undefined): Promise<TlsRules> {
+  const pair =
+    dataDir && (await readPair(join(dataDir, 'pki/ca.crt'), join(dataDir, 'pki/ca.key')));
+  const ownCa = pair ? new X509Certificate(pair.certificate) : undefined;
+  return { checkCertificate: (certificate) => rejectUsersAndKubelets(certificate, ownCa) };
 }
 
 const selfSignedPaths = (directory: string | undefined): SelfSignedOptions['paths'] =>

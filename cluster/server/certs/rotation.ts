@@ -39,6 +39,10 @@ export class RenewablePki implements Pki {
     return this.#pki.authorityKey;
   }
 
+  get authorityIssuers(): string {
+    return this.#pki.authorityIssuers;
+  }
+
   get serving(): KeyPair {
     return this.#pki.serving;
   }

@@ -16,7 +16,7 @@ import type { CaBundle } from '../certs/ca-bundle.js';
 const graceMs = 300;
 
 export async function serveEtcdClients(
-  { store: { clients, electionMs, maxRequestBytes } }: Config,
+  { store: { clients, electionMs, maxRequestBytes }, dataDir }: Config,
   context: ServerContext,
   pki: Pki,
   caBundle: Pick<CaBundle, 'caCertificates' | 'onChange'>,
@@ -46,7 +46,7 @@ export async function serveEtcdClients(
       },
     });
   if (usesServerPki && urls.some(isSecure)) return serveWithCaReload(open, context, pki, caBundle);
-  const tlsRequest = { files: clients.tls, listenUrls: urls, directory: undefined };
+  const tlsRequest = { files: clients.tls, listenUrls: urls, directory: undefined, dataDir };
   const reloadDeps = { ...context, signal: lifetime.signal };
   const server = await open(
     usesServerPki

@@ -34,7 +34,7 @@ export async function openTransport(
   const options = { listenUrls, advertiseUrls, clock: deps.clock, electionMs };
   if (deps.loadTls) return openPeers({ ...options, loadTls: deps.loadTls });
   const directory = dataDir && join(dataDir, 'fixtures', 'peer');
-  const request: TlsRequest = { listenerType: 'peer', files, listenUrls, directory };
+  const request: TlsRequest = { listenerType: 'peer', files, listenUrls, directory, dataDir };
   const latest = await watchTlsFiles(request, deps, () => readPeerTls(request));
   if (latest === undefined) return openPeers(options);
   deps.certificateSources?.push(() => ({

@@ -21,7 +21,7 @@ describe('certificates', () => {
 
   it('a server certificate has a SAN for every host and IP and is signed by the CA', () => {
     const hosts = ['kubernetes.default.svc', 'localhost', '127.0.0.1', '::1', 'fd00::10.0.0.1'];
-    const pair = createServerCertificate(ca, 'test-ca', 'server', hosts, validity);
+    const pair = createServerCertificate(ca, 'server', hosts, validity);
     const certificate = new X509Certificate(pair.certificate);
     const issuer = new X509Certificate(ca.certificate);
     expect(certificate.checkIssued(issuer)).toBe(true);
@@ -39,7 +39,7 @@ describe('certificates', () => {
 
   it("a client certificate carries the user's name and every group", () => {
     const subject = { commonName: 'anna', organizations: ['system:masters', 'développeurs'] };
-    const pair = createClientCertificate(ca, 'test-ca', subject, validity);
+    const pair = createClientCertificate(ca, subject, validity);
     const certificate = new X509Certificate(pair.certificate);
     expect(certificate.toLegacyObject().subject).toMatchObject({
       CN: 'anna',

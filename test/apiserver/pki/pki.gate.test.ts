@@ -211,7 +211,7 @@ describe.each([-0.1, -3000, 340, 3630, 4018])('a start with the clock off by %d 
     await savePair(join(directory, 'ca.crt'), join(directory, 'ca.key'), own);
     expect(
       await openCa({ directory, persists: true, nowMs: wrongMs }, 'ca', 'frontdesk-ca'),
-    ).toEqual(own);
+    ).toMatchObject(own);
   });
 
   it("leaves a client's copy of a self-signed certificate valid", async () => {

@@ -32,9 +32,9 @@ function generation(year) {
   const validity = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(year, 0) };
   const name = `ca-${year}`;
   const ca = createCa(name, validity);
-  const server = createServerCertificate(ca, name, 'server', ['127.0.0.1'], validity);
+  const server = createServerCertificate(ca, 'server', ['127.0.0.1'], validity);
   const subject = { commonName: 'ann', organizations: ['system:masters'] };
-  const client = createClientCertificate(ca, name, subject, validity);
+  const client = createClientCertificate(ca, subject, validity);
   return {
     expiry: validity.notAfterMs / 1000,
     asServer: { cert: server.certificate, key: server.key, ca: ca.certificate, requestCert: true },

@@ -248,7 +248,7 @@ it('--oidc-username-prefix and --oidc-signing-algs apply to OIDC tokens', async 
 it('the --requestheader flags name the headers of an authenticating proxy', async () => {
   const validity = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   const ca = createCa('proxy-ca', validity);
-  const proxy = createClientCertificate(ca, 'proxy-ca', { commonName: 'proxy' }, validity);
+  const proxy = createClientCertificate(ca, { commonName: 'proxy' }, validity);
   const server = await start([
     `--requestheader-client-ca-file=${file('ca.pem', ca.certificate)}`,
     '--requestheader-username-headers=who',

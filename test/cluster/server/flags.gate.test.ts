@@ -29,7 +29,7 @@ async function getServingCommonName(server: TestServer, ca: string | Buffer): Pr
 describe('--cert-dir', () => {
   it('provides the serving certificate if it contains apiserver.crt and apiserver.key', async () => {
     const authority = createCa('their-ca', validity);
-    const pair = createServerCertificate(authority, 'their-ca', 'theirs', ['127.0.0.1'], validity);
+    const pair = createServerCertificate(authority, 'theirs', ['127.0.0.1'], validity);
     await writeFile(join(tempDir, 'apiserver.crt'), pair.certificate);
     await writeFile(join(tempDir, 'apiserver.key'), pair.key);
     const server = await TestServer.start([`--cert-dir=${tempDir}`]);

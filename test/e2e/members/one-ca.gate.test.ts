@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createClientCertificate } from '../../../apiserver/pki/certificates.js';
 import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
-import { caCommonName, validity } from '../../../apiserver/pki/pki.js';
+import { validity } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../runtime/time/clock.js';
 import { dayMs } from '../../../runtime/time/time-units.js';
 import { onTestFinished } from '../../support/cleanup.js';
@@ -33,7 +33,7 @@ function writeFile(cluster, text) {
 /** Writes a kubeconfig that trusts the member, with an administrator's certificate from `ca`. */
 function kubeconfigFor(cluster, member, ca, period = validity(systemTimeMs(), 365)) {
   const subject = { commonName: 'root', organizations: ['system:masters'] };
-  const client = createClientCertificate(ca, caCommonName, subject, period);
+  const client = createClientCertificate(ca, subject, period);
   const url = `https://127.0.0.1:${member.apiPort}`;
   const authority = readCa(member).certificate;
   return writeFile(cluster, formatKubeconfig({ url, authority, user: 'root', client }));

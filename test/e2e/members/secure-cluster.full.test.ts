@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 import { createPeerCertificate } from '../../../apiserver/pki/certificates.js';
 import { issueMemberCertificate } from '../../../apiserver/pki/member-certificate.js';
-import { caCommonName, saveReceivedCa, validity } from '../../../apiserver/pki/pki.js';
+import { saveReceivedCa, validity } from '../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../runtime/time/clock.js';
 import { lastRelease } from '../../release/releases.js';
 import { createClusterCa, issueNonMembers } from '../../support/certificates/cluster-ca.js';
@@ -245,7 +245,6 @@ describeWithMachines('a cluster on three machines', () => {
       for (const machine of machines) {
         const pair = createPeerCertificate(
           ca,
-          caCommonName,
           { commonName: machine.name },
           machine.address,
           validity(systemTimeMs(), 365),

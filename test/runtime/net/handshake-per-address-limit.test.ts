@@ -117,13 +117,13 @@ it('charges the bytes of a handshake once, however often it is paused', async ()
 it('delays the next handshake longer for a longer certificate chain', async () => {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   let issuer = { ...createCa('0', valid), commonName: '0' };
-  const served = createServerCertificate(issuer, '0', 'server', [here], valid);
+  const served = createServerCertificate(issuer, 'server', [here], valid);
   let chain = '';
   for (let count = 1; count < 3 * freeCertificates; count++) {
     issuer = { ...createIntermediate(`${count}`, issuer, valid), commonName: `${count}` };
     chain = issuer.certificate + chain;
   }
-  const user = createClientCertificate(issuer, issuer.commonName, { commonName: 'eve' }, valid);
+  const user = createClientCertificate(issuer, { commonName: 'eve' }, valid);
   const secure = createTlsServer({
     cert: served.certificate,
     key: served.key,

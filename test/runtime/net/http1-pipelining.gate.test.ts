@@ -62,7 +62,6 @@ async function overTls(listener: RequestListener): Promise<[TlsServer, TLSSocket
   const authority = createCa('test', valid);
   const { certificate: cert, key } = createServerCertificate(
     authority,
-    'test',
     'server',
     ['127.0.0.1'],
     valid,

@@ -29,13 +29,7 @@ import { hasTcpKeepAlive } from '../../support/network/system-connections.js';
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 const authority = createCa('ca', valid);
 const ca = authority.certificate;
-const served = createServerCertificate(
-  authority,
-  'ca',
-  'server',
-  ['127.0.0.1', 'localhost'],
-  valid,
-);
+const served = createServerCertificate(authority, 'server', ['127.0.0.1', 'localhost'], valid);
 const tls: ListenerTls = {
   cert: Buffer.from(served.certificate),
   key: Buffer.from(served.key),
@@ -129,7 +123,7 @@ describe('listener', () => {
 
   it('rejects a disallowed client certificate and reports the address and reason', async () => {
     const certificateOf = (commonName: string): ConnectionOptions => {
-      const created = createClientCertificate(authority, 'ca', { commonName }, valid);
+      const created = createClientCertificate(authority, { commonName }, valid);
       return { cert: created.certificate, key: created.key };
     };
     const rejected: string[] = [];
@@ -150,7 +144,7 @@ describe('listener', () => {
 
   it('receives the intermediate CAs on every connection', async () => {
     const team = createIntermediate('team', { ...authority, commonName: 'ca' }, valid);
-    const user = createClientCertificate(team, 'team', { commonName: 'eve' }, valid);
+    const user = createClientCertificate(team, { commonName: 'eve' }, valid);
     const [url = ''] = await listen(['https://127.0.0.1:0'], {
       tls: {
         ...tls,
@@ -169,7 +163,7 @@ describe('listener', () => {
 
 it('accepts a large first request that arrives with the end of the handshake', async () => {
   const team = createIntermediate('team', { ...authority, commonName: 'ca' }, valid);
-  const user = createClientCertificate(team, 'team', { commonName: 'eve' }, valid);
+  const user = createClientCertificate(team, { commonName: 'eve' }, valid);
   const trusting = { ...tls, trustedCa: Buffer.from(ca), clientCertAuth: true };
   const [url = ''] = await listen(['https://127.0.0.1:0'], { tls: trusting });
   const body = 'x'.repeat(60_000);

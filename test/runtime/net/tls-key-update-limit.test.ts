@@ -9,7 +9,7 @@ import { limitKeyUpdates } from '../../../runtime/net/tls-key-update-limit.js';
 it('closes only the connection that exceeds the TLS key update limit', async () => {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   const authority = createCa('test', valid);
-  const created = createServerCertificate(authority, 'test', 'server', ['127.0.0.1'], valid);
+  const created = createServerCertificate(authority, 'server', ['127.0.0.1'], valid);
   const server = createServer({ cert: created.certificate, key: created.key });
   limitKeyUpdates(server);
   server.listen(0, '127.0.0.1');

@@ -18,7 +18,7 @@ const call = (method: string, message: object): string => {
 
 it('a large request pipelined behind an unread response arrives intact', async () => {
   const issuer = createCa('ca', valid);
-  const { certificate, key } = createServerCertificate(issuer, 'ca', 'a', ['127.0.0.1'], valid);
+  const { certificate, key } = createServerCertificate(issuer, 'a', ['127.0.0.1'], valid);
   const failures: unknown[] = [];
   const member = await openMember({ onFatal: (error) => failures.push(error) });
   const api = await startEtcdApi(member, {

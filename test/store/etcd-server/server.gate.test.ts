@@ -162,14 +162,8 @@ describe('TLS', () => {
   const now = Date.now(); // oxlint-disable-line frontdesk/deterministic -- certificates are good for real time
   const validity = { notBeforeMs: now - 3.6e6, notAfterMs: now + 3.6e6 };
   const authority = createCa('test', validity);
-  const pair = createServerCertificate(
-    authority,
-    'test',
-    'etcd',
-    ['127.0.0.1', 'localhost'],
-    validity,
-  );
-  const own = createClientCertificate(authority, 'test', { commonName: 'root' }, validity);
+  const pair = createServerCertificate(authority, 'etcd', ['127.0.0.1', 'localhost'], validity);
+  const own = createClientCertificate(authority, { commonName: 'root' }, validity);
   const pem = (text: string): Buffer => Buffer.from(text);
   const tls = {
     cert: pem(pair.certificate),

@@ -14,10 +14,10 @@ export const sibling = { ...createIntermediate('sibling', root, validity), commo
 
 /** Issues a client certificate. `cert` is the leaf, and `chain` adds every CA above it. */
 export const clientOf = (ca, commonName = 'bob') =>
-  withChain(createClientCertificate(ca, ca.commonName, { commonName }, validity), ca);
+  withChain(createClientCertificate(ca, { commonName }, validity), ca);
 
 export const serverOf = (ca, hosts = ['127.0.0.1']) =>
-  withChain(createServerCertificate(ca, ca.commonName, 'server', hosts, validity), ca);
+  withChain(createServerCertificate(ca, 'server', hosts, validity), ca);
 
 const withChain = ({ certificate, key }, ca) => ({
   key,

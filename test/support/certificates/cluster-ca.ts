@@ -13,10 +13,11 @@ export const createClusterCa = () => createCa(caCommonName, validity(systemTimeM
 
 function issue(ca, organization, usages) {
   const key = generatePrivateKey();
-  const leaf = signPublicKey(ca, caCommonName, {
+  const leaf = signPublicKey(ca, {
     subject: { commonName: 'system:node:a', organizations: [organization] },
     publicKey: createPublicKey(key).export({ type: 'spki', format: 'der' }),
-    hosts: [memberServerName, '127.0.0.1'],
+    dnsNames: [memberServerName],
+    ipAddresses: ['127.0.0.1'],
     usages: ['digital signature', ...usages],
     validity: validity(systemTimeMs(), 365),
     isCa: false,

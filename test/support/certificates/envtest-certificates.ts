@@ -28,13 +28,7 @@ export class EnvtestCertificates {
     const hosts = ['localhost', '127.0.0.1'];
     const pairs: Readonly<Record<string, KeyPair>> = {
       'client-cert-auth-ca': this.#clients,
-      apiserver: createServerCertificate(
-        this.#servers,
-        'server-ca',
-        'localhost',
-        hosts,
-        this.#valid,
-      ),
+      apiserver: createServerCertificate(this.#servers, 'localhost', hosts, this.#valid),
       'sa-signer': createCa('sa-signer', this.#valid),
     };
     for (const [name, { certificate, key }] of Object.entries(pairs)) {
@@ -46,7 +40,7 @@ export class EnvtestCertificates {
   /** Returns the server's CA certificate and a new key pair of the user. */
   credentials(commonName: string, ...organizations: string[]): { ca: string; client: KeyPair } {
     const subject = { commonName, organizations };
-    const client = createClientCertificate(this.#clients, 'client-ca', subject, this.#valid);
+    const client = createClientCertificate(this.#clients, subject, this.#valid);
     return { ca: this.#servers.certificate, client };
   }
 

@@ -22,8 +22,8 @@ export async function makeEtcdTls(): Promise<EtcdTlsFixture> {
   const folder = await mkdtemp(join(tmpdir(), 'frontdesk-etcd-tls-'));
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   const authority = createCa('ca', valid);
-  const server = createServerCertificate(authority, 'ca', 'etcd', ['127.0.0.1'], valid);
-  const client = createClientCertificate(authority, 'ca', { commonName: 'client' }, valid);
+  const server = createServerCertificate(authority, 'etcd', ['127.0.0.1'], valid);
+  const client = createClientCertificate(authority, { commonName: 'client' }, valid);
   const writePem = async (name: string, content: string): Promise<string> => {
     const path = join(folder, name);
     await writeFile(path, content);

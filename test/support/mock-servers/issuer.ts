@@ -74,13 +74,7 @@ export class TestIssuer {
   static async start(keys?: readonly IssuerKey[]): Promise<TestIssuer> {
     const authority = createCa('issuer-ca', valid);
     const hosts = ['127.0.0.1'];
-    const { certificate, key } = createServerCertificate(
-      authority,
-      'issuer-ca',
-      'issuer',
-      hosts,
-      valid,
-    );
+    const { certificate, key } = createServerCertificate(authority, 'issuer', hosts, valid);
     const server = createServer({ cert: certificate, key });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return new TestIssuer(

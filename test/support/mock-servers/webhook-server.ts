@@ -54,13 +54,7 @@ const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 
 export async function startWebhook(respond: WebhookHandler): Promise<WebhookServer> {
   const authority = createCa('webhook-ca', valid);
-  const { certificate, key } = createServerCertificate(
-    authority,
-    'webhook-ca',
-    'webhook',
-    ['127.0.0.1'],
-    valid,
-  );
+  const { certificate, key } = createServerCertificate(authority, 'webhook', ['127.0.0.1'], valid);
   const reviews: Review[] = [];
   const used = new WeakSet<object>();
   const server: Server = createServer({ cert: certificate, key }, (request, response) => {

@@ -24,7 +24,7 @@ const validity = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + hourMs };
 const proxyAuthority = createCa('proxies', validity);
 const proxy = (commonName: string): KeyPair => {
   const subject = { commonName, organizations: ['system:masters'] };
-  return createClientCertificate(proxyAuthority, 'proxies', subject, validity);
+  return createClientCertificate(proxyAuthority, subject, validity);
 };
 
 const standardHeaders = {
@@ -182,7 +182,7 @@ it('treats only the allowed names as proxies if users and proxies share a CA', a
 it('does not treat a user of an intermediate CA as a proxy, even on a resumed TLS session', async () => {
   const root = { ...createCa('users', validity), commonName: 'users' };
   const team = createIntermediate('team', root, validity);
-  const user = createClientCertificate(team, 'team', { commonName: 'eve' }, validity);
+  const user = createClientCertificate(team, { commonName: 'eve' }, validity);
   const clientCaFile = join(dir, 'users.crt');
   await writeFile(clientCaFile, root.certificate);
   const requestheaderClientCaFile = join(dir, 'ca.crt');
@@ -198,7 +198,7 @@ it('does not treat a user of an intermediate CA as a proxy, even on a resumed TL
 
 it('does not take a user for a proxy when the user presents a forged CA', async () => {
   const users = createCa('users', validity);
-  const user = createClientCertificate(users, 'users', { commonName: 'eve' }, validity);
+  const user = createClientCertificate(users, { commonName: 'eve' }, validity);
   const forged = createIntermediate('users', { ...users, commonName: 'elsewhere' }, validity);
   const clientCaFile = join(dir, 'users.crt');
   await writeFile(clientCaFile, users.certificate);

@@ -58,7 +58,7 @@ beforeAll(async () => {
   dir = await mkdtemp(join(tmpdir(), 'frontdesk-webhook-'));
   const webhookCa = createCa('webhook-ca', valid);
   const hosts = ['127.0.0.1'];
-  const own = createServerCertificate(webhookCa, 'webhook-ca', 'webhook', hosts, valid);
+  const own = createServerCertificate(webhookCa, 'webhook', hosts, valid);
   const tls = { cert: own.certificate, key: own.key, ca: webhookCa.certificate };
   webhook = createServer({ ...tls, requestCert: true }, (request, response) => {
     const { socket } = request;
@@ -84,7 +84,7 @@ beforeAll(async () => {
   const { port } = webhook.address() as AddressInfo;
   await writeFile(join(dir, 'ca.pem'), webhookCa.certificate);
   const subject = { commonName: 'apiserver' };
-  const clientCertificate = createClientCertificate(webhookCa, 'webhook-ca', subject, valid);
+  const clientCertificate = createClientCertificate(webhookCa, subject, valid);
   await writeFile(join(dir, 'own.crt'), clientCertificate.certificate);
   const key = Buffer.from(clientCertificate.key).toString('base64');
   const kubeconfig = join(dir, 'webhook.yaml');

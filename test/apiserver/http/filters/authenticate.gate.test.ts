@@ -105,7 +105,7 @@ describe('credentials', () => {
       notAfterMs: nowMs + 60_000,
     });
     const validity = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 3_000 };
-    const brief = createClientCertificate(authority, 'users', { commonName: 'eve' }, validity);
+    const brief = createClientCertificate(authority, { commonName: 'eve' }, validity);
     const file = join(server.folder, 'users.crt');
     await writeFile(file, authority.certificate);
     const other = await TestServer.start([`--client-ca-file=${file}`]);

@@ -7,7 +7,7 @@ const cluster = cluster137();
 const validity = { notBeforeMs: 0, notAfterMs: Date.UTC(2049, 0) };
 const ca = createCa('ca', validity);
 const anchor = ca.certificate;
-const leaf = createClientCertificate(ca, 'ca', { commonName: 'leaf' }, validity).certificate;
+const leaf = createClientCertificate(ca, { commonName: 'leaf' }, validity).certificate;
 const kind = { apiVersion: 'certificates.k8s.io/v1', kind: 'ClusterTrustBundle' };
 const bundle = (name, spec = {}) => ({
   ...kind,

@@ -57,10 +57,11 @@ function issued({ startsInMs = 0, lifetimeMs = 2 * hourMs, key = csr.key, ...sta
   // oxlint-disable-next-line frontdesk/deterministic -- The server uses the real clock.
   const notBeforeMs = Date.now() + startsInMs;
   const validity = { notBeforeMs, notAfterMs: notBeforeMs + lifetimeMs };
-  const certificateChain = signPublicKey(createCa('ca', validity), 'ca', {
+  const certificateChain = signPublicKey(createCa('ca', validity), {
     subject: { commonName: 'p' },
     publicKey: createPublicKey(key).export({ type: 'spki', format: 'der' }),
-    hosts: [],
+    dnsNames: [],
+    ipAddresses: [],
     usages: ['client auth'],
     isCa: false,
     validity,

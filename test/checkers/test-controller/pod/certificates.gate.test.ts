@@ -28,6 +28,29 @@ it.each([
   expect(issued.checkHost('web.system.svc')).toBe('web.system.svc');
 });
 
+it.each([
+  [{ commonName: 'system:metrics', dnsNames: [] }, 'CN=system:metrics', undefined],
+  [
+    { commonName: 'web', ipAddresses: ['10.0.0.1'] },
+    'CN=web',
+    'DNS:web.system.svc, IP Address:10.0.0.1',
+  ],
+  [{ dnsNames: ['web:443'] }, '', 'DNS:web:443'],
+])(
+  'issueCertificates gives %j only the names that it asks for',
+  (spec, subject, subjectAltName) => {
+    const [{ stringData }] = issueCertificates([certificate(spec)]);
+    const issued = new X509Certificate(stringData['tls.crt']);
+    expect([issued.subject, issued.subjectAltName]).toEqual([subject, subjectAltName]);
+  },
+);
+
+it('issueCertificates names the Certificate that has an invalid address', () => {
+  expect(() => issueCertificates([certificate({ ipAddresses: ['10.0.0.1:443'] })])).toThrow(
+    'Certificate tls: "10.0.0.1:443" in spec.ipAddresses is not an IP address',
+  );
+});
+
 it("issueCertificates fills a placeholder, and keeps the user's own certificate", () => {
   const secret = (text) => ({
     apiVersion: 'v1',

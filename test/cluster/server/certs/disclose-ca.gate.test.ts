@@ -63,8 +63,7 @@ it('only a certificate in system:masters from the same CA receives its key', asy
     roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
   });
   const agentOf = (ca, commonName, organizations = []) => {
-    const caName = ca === proxyCa ? 'proxies' : caCommonName;
-    const pair = createClientCertificate(ca, caName, { commonName, organizations }, period);
+    const pair = createClientCertificate(ca, { commonName, organizations }, period);
     return new Agent({ ca: server.authority, cert: pair.certificate, key: pair.key });
   };
   const proxied = { 'X-Remote-User': 'root', 'X-Remote-Group': masters };
@@ -96,7 +95,7 @@ it('only a certificate in system:masters from the same CA receives its key', asy
 });
 
 it('a join token obtains the CA and nothing else, also with a supplied serving certificate', async () => {
-  const serving = createServerCertificate(ownCa, caCommonName, 'server', ['127.0.0.1'], period);
+  const serving = createServerCertificate(ownCa, 'server', ['127.0.0.1'], period);
   const server = await start(
     ownCa,
     { 'tls.crt': serving.certificate + ownCa.certificate, 'tls.key': serving.key },
@@ -128,7 +127,7 @@ itNeeding('openssl', spawnSync('openssl', ['version']).status === 0)(
       certificate: fs.readFileSync('ca.crt', 'utf8'),
       key: fs.readFileSync('ca.key', 'utf8'),
     };
-    const serving = createServerCertificate(ownCa, caCommonName, 'server', ['127.0.0.1'], period);
+    const serving = createServerCertificate(ownCa, 'server', ['127.0.0.1'], period);
     const files = { 'tls.crt': serving.certificate + ownCa.certificate, 'tls.key': serving.key };
     const tlsFlags = ['--tls-cert-file=tls.crt', '--tls-private-key-file=tls.key'];
     const server = await start(ca, files, await peerFlag(), ...tlsFlags);

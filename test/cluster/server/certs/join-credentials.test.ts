@@ -14,7 +14,7 @@ const ca = createCa(caCommonName, validity(startMs, 3650));
 
 function kubeconfigFor(days) {
   const subject = { commonName: 'admin' };
-  const client = createClientCertificate(ca, caCommonName, subject, validity(startMs, days));
+  const client = createClientCertificate(ca, subject, validity(startMs, days));
   return formatKubeconfig({
     url: 'https://127.0.0.1:1',
     authority: ca.certificate,

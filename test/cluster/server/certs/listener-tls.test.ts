@@ -5,7 +5,7 @@ import {
   createClientCertificate,
   createPeerCertificate,
 } from '../../../../apiserver/pki/certificates.js';
-import { caCommonName, validity } from '../../../../apiserver/pki/pki.js';
+import { validity } from '../../../../apiserver/pki/pki.js';
 import { parseFlags } from '../../../../cluster/flags/config.js';
 import { readListenerTls, tlsMaterial } from '../../../../cluster/server/certs/listener-tls.js';
 import { listenTo } from '../../../../runtime/net/listen.js';
@@ -17,21 +17,15 @@ import { useFiles } from '../../../support/use-files.js';
 const period = validity(systemTimeMs(), 365);
 const clusterCa = createClusterCa();
 const otherCa = createCa('etcd-ca', period);
-const peer = createPeerCertificate(
-  clusterCa,
-  caCommonName,
-  { commonName: 'a' },
-  '127.0.0.1',
-  period,
-);
+const peer = createPeerCertificate(clusterCa, { commonName: 'a' }, '127.0.0.1', period);
 const { user, kubelet } = issueNonMembers(clusterCa);
 const admin = { commonName: 'admin', organizations: ['system:masters'] };
 const clients = {
   user,
   kubelet,
   peer,
-  admin: createClientCertificate(clusterCa, caCommonName, admin, period),
-  ofOtherCa: createClientCertificate(otherCa, 'etcd-ca', { commonName: 'backup' }, period),
+  admin: createClientCertificate(clusterCa, admin, period),
+  ofOtherCa: createClientCertificate(otherCa, { commonName: 'backup' }, period),
 };
 
 function isAdmitted(url, { certificate, key }) {

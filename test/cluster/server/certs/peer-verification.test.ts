@@ -21,8 +21,8 @@ import { readTlsRules } from '../../../../cluster/server/certs/peer-verification
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 const ca = createCa('ca', valid);
 const hosts = ['a.example', '*.b.example', '10.0.0.1'];
-const one = new X509Certificate(createServerCertificate(ca, 'ca', 'one', hosts, valid).certificate);
-const two = new X509Certificate(createServerCertificate(ca, 'ca', 'two', hosts, valid).certificate);
+const one = new X509Certificate(createServerCertificate(ca, 'one', hosts, valid).certificate);
+const two = new X509Certificate(createServerCertificate(ca, 'two', hosts, valid).certificate);
 
 let tempDir = '';
 beforeAll(async () => {

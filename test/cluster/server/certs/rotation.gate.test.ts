@@ -64,10 +64,10 @@ describe('reloading of files named by flags', () => {
   const clock = new DeferredTimerClock(reloadIntervalMs);
   const [old, young] = ['old', 'young'].map((name) => createCa(name, valid)) as [KeyPair, KeyPair]; // Safe because the array has two elements.
   const servingOf = (name: string): KeyPair =>
-    createServerCertificate(old, 'old', name, ['127.0.0.1'], valid);
-  const clientOf = (authority: KeyPair, issuer: string): Agent => {
+    createServerCertificate(old, name, ['127.0.0.1'], valid);
+  const clientOf = (authority: KeyPair): Agent => {
     const subject = { commonName: 'ann', organizations: ['system:masters'] };
-    const { certificate: cert, key } = createClientCertificate(authority, issuer, subject, valid);
+    const { certificate: cert, key } = createClientCertificate(authority, subject, valid);
     return new Agent({ keepAlive: true, maxSockets: 1, ca: old.certificate, cert, key });
   };
   const logged: string[] = [];
@@ -110,7 +110,7 @@ describe('reloading of files named by flags', () => {
     });
 
   it('signs tokens with the new key and still accepts earlier tokens', async () => {
-    const ann = clientOf(old, 'old');
+    const ann = clientOf(old);
     const path = '/api/v1/namespaces/default/serviceaccounts/default/token';
     const tokenOf = async (): Promise<string> => {
       const { json } = await server.request(path, { method: 'POST', body: '{}', agent: ann });
@@ -141,7 +141,7 @@ describe('reloading of files named by flags', () => {
   });
 
   it('rejects clients of a removed CA, including on existing connections', async () => {
-    const [ann, newAnn] = [clientOf(old, 'old'), clientOf(young, 'young')];
+    const [ann, newAnn] = [clientOf(old), clientOf(young)];
     const codeOf = async (agent: Agent): Promise<number> => (await ask(agent)).code;
     const ask = (agent: Agent) => server.request('/api/v1/nodes', { agent });
     expect([await codeOf(ann), await codeOf(newAnn)]).toEqual([200, 401]);
@@ -170,7 +170,7 @@ describe('reloading of files named by flags', () => {
     ];
     const log = (message: string): void => void logged.push(message);
     const other = await TestServer.start(files, { clock, log });
-    const { cert, key } = clientOf(old, 'old').options;
+    const { cert, key } = clientOf(old).options;
     const ann = new Agent({ ca: other.authority, cert, key });
     const broken = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
     const codeOf = async () => (await other.request('/api/v1/nodes', { agent: ann })).code;

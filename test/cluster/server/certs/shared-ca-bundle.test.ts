@@ -211,7 +211,6 @@ describe('servers that share a store', () => {
     const own = createTestCa('own');
     const leaf = createClientCertificate(
       own,
-      'own',
       { commonName: 'x' },
       { notBeforeMs: nowMs, notAfterMs: nowMs + dayMs },
     );

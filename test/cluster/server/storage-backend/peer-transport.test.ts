@@ -39,8 +39,8 @@ it('a member with a server-only certificate dials peers with a separate client c
     certificate: await write(`${name}.crt`, pair.certificate),
     key: await write(`${name}.key`, pair.key),
   });
-  const serving = createServerCertificate(ca, 'ca', 'member', ['127.0.0.1'], valid);
-  const client = createClientCertificate(ca, 'ca', { commonName: 'member' }, valid);
+  const serving = createServerCertificate(ca, 'member', ['127.0.0.1'], valid);
+  const client = createClientCertificate(ca, { commonName: 'member' }, valid);
   const files: TlsFiles = {
     ...(await filesOf('serving', serving)),
     trusted: await write('ca.crt', ca.certificate),

@@ -336,17 +336,15 @@ describe('the peer transport', () => {
       key: Buffer.from(key),
       ca,
     });
-    const server = pem(createServerCertificate(issuer, 'peers', 'two', ['127.0.0.1'], validity));
-    const client = pem(createClientCertificate(issuer, 'peers', { commonName: 'one' }, validity));
+    const server = pem(createServerCertificate(issuer, 'two', ['127.0.0.1'], validity));
+    const client = pem(createClientCertificate(issuer, { commonName: 'one' }, validity));
     const listenTls = { ...server, trustedCa: ca, clientCertAuth: true };
     const two = await start({ clusterId: 5n, memberId: 2n }, { listenTls });
     const one = await start({ clusterId: 5n, memberId: 1n }, { tls: client });
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
     expect(await one.peers.request(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
     const strangers = createCa('strangers', validity);
-    const stranger = pem(
-      createClientCertificate(strangers, 'strangers', { commonName: 'three' }, validity),
-    );
+    const stranger = pem(createClientCertificate(strangers, { commonName: 'three' }, validity));
     const three = await start({ clusterId: 5n, memberId: 3n }, { tls: stranger });
     three.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
     await expect(three.peers.request(2n, { type: 'lease-ids' }, 8_000)).rejects.toMatchObject({
