@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
+import { crc32, createGunzip } from 'node:zlib';
 import type { Entry } from 'yauzl';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
@@ -49,8 +49,22 @@ async function extractLargestEntry(path: string, write: Sink): Promise<void> {
       throw new BackupRejectedError(
         `${path} is encrypted, or not compressed with deflate; extract it first`,
       );
-    await pipeline(await archive.openReadStreamPromise(largest), write);
+    const content = await archive.openReadStreamPromise(largest);
+    await write(verifyChecksum(content, largest.crc32));
   } finally {
     archive.close();
   }
+}
+
+/** yauzl checks only the size of an entry. */
+async function* verifyChecksum(
+  chunks: AsyncIterable<Buffer>,
+  expected: number,
+): AsyncIterable<Buffer> {
+  let checksum = 0;
+  for await (const chunk of chunks) {
+    checksum = crc32(chunk, checksum);
+    yield chunk;
+  }
+  if (checksum !== expected) throw new Error('its CRC-32 is wrong');
 }

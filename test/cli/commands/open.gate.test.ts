@@ -4,7 +4,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { deflateRawSync, gzipSync } from 'node:zlib';
+import { crc32, deflateRawSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
 import type { KeySummary } from '../../../apiserver/storage/key-summary.js';
@@ -123,12 +123,16 @@ describe('frontdesk open', () => {
 });
 
 /** Builds an archive as k3s streams it: only the central directory has the sizes. */
-function zipOf(content: Buffer, { method = 8, size = content.length } = {}): Buffer {
+function zipOf(
+  content: Buffer,
+  { method = 8, size = content.length, checksum = crc32(content) } = {},
+): Buffer {
   const data = deflateRawSync(content);
   const [header, entry, end] = [Buffer.alloc(30), Buffer.alloc(46), Buffer.alloc(22)];
   header.write('PK\x03\x04');
   entry.write('PK\x01\x02');
   entry.writeUInt16LE(method, 10);
+  entry.writeUInt32LE(checksum, 16);
   entry.writeUInt32LE(data.length, 20);
   entry.writeUInt32LE(size, 24);
   end.write('PK\x05\x06');
@@ -157,6 +161,11 @@ describe('openBackup', () => {
       /cannot be decompressed.*truncated/,
     ],
     ['a zip entry of the wrong size', zipOf(snapshot, { size: 9 }), /cannot be decompressed/],
+    [
+      'a changed zip entry without a SHA-256',
+      zipOf(flipped.subarray(0, -32), { checksum: crc32(snapshot.subarray(0, -32)) }),
+      /its CRC-32 is wrong/,
+    ],
     ['a zip entry in bzip2', zipOf(snapshot, { method: 12 }), /extract it first$/],
     ['an empty zip entry', zipOf(Buffer.alloc(0)), /zip archive without content$/],
     ['a zstd file', Buffer.from('28b52ffd0458', 'hex'), /compressed with zstd/],
