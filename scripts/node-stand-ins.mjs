@@ -49,7 +49,10 @@ const nodeOnlyFiles = [
   // The data directory.
   'runtime/files/git-ignore',
   'runtime/files/glob',
+  'runtime/files/protect-secret',
+  'runtime/files/replace-file',
   'runtime/files/sync-path',
+  'runtime/files/write-output',
   'store/backend/',
   'store/backup/',
   'store/consensus/lmdb-backend-storage',

@@ -11,6 +11,7 @@ import {
   type ServerKeys,
 } from '../../apiserver/pki/recovery-key.js';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
+import { writeOutput } from '../../runtime/files/write-output.js';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import { ensureDirectory, type RecoveryPlan, type RecoverySource } from '../../store/index.js';
 
@@ -157,13 +158,9 @@ async function chooseConfigPath(text: string, dataDir: string): Promise<string> 
 
 async function writeConfig({ path, text }: Record<'path' | 'text', string>): Promise<string[]> {
   if (existsSync(path)) return [];
-  await writePrivate(path, text, { flush: true }).catch((cause: unknown) => {
-    throw new Error(
-      `cannot write ${path}. Repeat this in a writable directory: ${errorMessage(cause)}`,
-      { cause },
-    );
+  await writeOutput(path, text, { holdsSecrets: true }).catch((cause: unknown) => {
+    throw new Error(`${errorMessage(cause)}. Repeat this in a writable directory`, { cause });
   });
-  ignoreInGit('.', writtenNames.recoveredEncryption);
   return [path];
 }
 

@@ -38,7 +38,6 @@ export const writtenNames = {
   ],
   kubeconfig: ['kubeconfig', 'kubeconfig.*.new'],
   snapshots: snapshotFiles,
-  recoveredEncryption: ['recovered-encryption*.yaml*'],
   certDir: ['apiserver.crt', 'apiserver.key'],
   learn: ['member-[0-9]*/', 'members.json', 'lesson-encryption.json', 'page.json'],
 } satisfies Record<string, readonly string[]>;
@@ -56,8 +55,9 @@ const expectedNames = [
   'Thumbs.db',
 ];
 
-/** Returns the pattern that matches only this file name. */
-export const literalName = (name: string): string => name.replace(/[\\*?[ ]/g, '\\$&');
+/** Returns the pattern that matches only this file name. A pattern cannot hold a line break. */
+export const literalName = (name: string): string =>
+  name.replace(/[\\*?[ ]/g, '\\$&').replace(/[\r\n]/g, '?');
 
 /**
  * Hides the `names` that the caller writes into a directory. A directory with only frontdesk's
@@ -80,7 +80,8 @@ export function ignoreInGit(directory: string, names: readonly string[]): void {
   }
 }
 
-function formatMissingNames(existing: string, names: readonly string[]): string {
+/** Returns the text to append to a file of patterns. The names are relative to its directory. */
+export function formatMissingNames(existing: string, names: readonly string[]): string {
   const lines = existing.split(/\r?\n/);
   const missing = names.map((name) => `/${name}`).filter((line) => !lines.includes(line));
   if (missing.length === 0) return '';

@@ -16,15 +16,25 @@ export const input = (name: string): string =>
 export async function runCli(args: readonly string[]) {
   const result = { code: 0, stdout: '', stderr: '' };
   const spies = (['stdout', 'stderr'] as const).map((stream) =>
-    jest.spyOn(process[stream], 'write').mockImplementation((text) => {
+    jest.spyOn(process[stream], 'write').mockImplementation((text, onWritten) => {
       result[stream] += String(text);
+      if (typeof onWritten === 'function') onWritten();
       return true;
     }),
   );
   // The program's handler for a broken pipe would outlive the command and exit this process.
   spies.push(jest.spyOn(process.stdout, 'on').mockReturnThis());
-  // `snapshot key` would change the mode of the test run's own log.
-  spies.push(jest.spyOn(fs, 'fchmodSync').mockReturnValue());
+  // A command that prints a secret would otherwise protect the test run's own log.
+  const fstatSync = fs.fstatSync;
+  spies.push(
+    jest
+      .spyOn(fs, 'fstatSync')
+      .mockImplementation((fd, options) =>
+        fd === 1
+          ? Object.assign(fstatSync(fd, options), { isFile: () => false })
+          : fstatSync(fd, options),
+      ),
+  );
   const { noDeprecation } = process;
   try {
     result.code = await program(args);
