@@ -23,7 +23,7 @@ export {
 export type { RecoverResult, RecoveryPlan, RecoverySource } from './recovery/recover.js';
 export type { ValueFacts } from './recovery/summarize-values.js';
 export type { SealedKeys } from './backup/sealed-keys.js';
-export { mayBeSnapshot, partSuffix, saveSnapshot, saveStream } from './backup/save.js';
+export { mayBeSnapshot, saveSnapshot, saveStream } from './backup/save.js';
 export * from './backup/schedule.js';
 export type { BackupStatus } from './backup/status.js';
 export { quotaCost, resolveQuotaBytes } from './state/quota.js';
@@ -42,6 +42,7 @@ export * from './lazy-imports.js';
 export type { PeersTls, PeerTls } from './consensus/peers/peers.js';
 export type { Transport } from './consensus/transport.js';
 export {
+  describeExistingKey,
   isStaleSnapshotWarning,
   olderReleaseAdvice,
   staleSnapshotWarning,

@@ -59,3 +59,6 @@ export class BackendMissingError extends BackendUnusableError {
     this.name = 'BackendMissingError';
   }
 }
+
+export const describeExistingKey = (id: string): string =>
+  `the cluster already has the recovery key ${id}. If it is lost or compromised, replace it with --force. Earlier snapshots still need the old key`;

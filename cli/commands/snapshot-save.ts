@@ -1,8 +1,9 @@
 // `frontdesk snapshot save` fetches a snapshot through the API port or the etcd API.
-import { existsSync, rmSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
 import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
 import { findPemLayoutError } from '../../apiserver/pki/pem-file.js';
+import { removePartialFiles } from '../../runtime/files/replace-file.js';
+import { resolveDestination, type Destination } from '../../runtime/files/write-output.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
 import { formatBytes } from '../../runtime/text/format-bytes.js';
 import { printable } from '../../runtime/text/sanitize.js';
@@ -11,28 +12,28 @@ import {
   fetchSnapshot,
   isStaleSnapshotWarning,
   mayBeSnapshot,
-  partSuffix,
   saveStream,
 } from '../../store/index.js';
 import { ProgressLine } from '../output/progress-line.js';
 import { flagsBySubcommand, type SaveFlags } from './snapshot-flags.js';
 
-/** @throws Error if no quorum has confirmed the snapshot. It is then saved only as a new file. */
+/** @throws Error if no quorum has confirmed the snapshot. It then replaces no file. */
 export async function saveSnapshotFile(
   path: string,
   flags: SaveFlags,
   argv: readonly string[],
 ): Promise<void> {
-  if (!existsSync(dirname(path))) throw new Error(`no such directory: ${dirname(path)}`);
-  requireReplaceable(path);
+  const destination = resolveDestination(path);
+  if (destination.type === 'file' && existsSync(path) && !mayBeSnapshot(path))
+    throw new Error(`${path} exists and is not a snapshot; name another file, or delete it first`);
   const warnings: string[] = [];
   const onWarning = (text: string): void => void warnings.push(text);
   const fetch = usesEtcdApi(flags, argv) ? fetchFromEtcdApi : fetchFromApiServer;
-  const stopListening = removeOnSignal(path + partSuffix);
+  const stopListening = removePartialFilesOnSignal();
   const progress = new ProgressLine(process.stderr);
   progress.update('waiting for the snapshot');
   const write: WriteSnapshot = (chunks) =>
-    saveStream(path, showProgress(protectExisting(path, chunks, warnings), progress));
+    saveStream(path, showProgress(protectExisting(destination, chunks, warnings), progress));
   try {
     await fetch(flags, write, onWarning);
   } finally {
@@ -43,8 +44,10 @@ export async function saveSnapshotFile(
   for (const warning of warnings.filter((text) => text !== staleness))
     process.stderr.write(`warning: ${printable(warning)}\n`);
   // A job that deletes its older files after a success must not count this one.
-  if (staleness !== undefined) throw new Error(`${path} was saved, but ${printable(staleness)}`);
-  process.stdout.write(`Snapshot saved at ${path}\n`);
+  const name = path === '-' ? 'the snapshot' : path;
+  if (staleness !== undefined) throw new Error(`${name} was saved, but ${printable(staleness)}`);
+  if (destination.type === 'stdout') process.stderr.write('Snapshot written to standard output\n');
+  else process.stdout.write(`Snapshot saved at ${path}\n`);
 }
 
 /** A shell may export ETCDCTL_* variables for etcdctl, so they count only without a kubeconfig. */
@@ -60,10 +63,12 @@ function usesEtcdApi({ kubeconfig, endpoints }: SaveFlags, argv: readonly string
 
 /** Either API has given its warning by the time of the first chunk. */
 async function* protectExisting(
-  path: string,
+  destination: Destination,
   chunks: AsyncIterable<Uint8Array>,
   warnings: readonly string[],
 ): AsyncIterable<Uint8Array> {
+  if (destination.type !== 'file') return yield* chunks;
+  const { path } = destination;
   for await (const chunk of chunks) {
     const staleness = warnings.find(isStaleSnapshotWarning);
     if (staleness !== undefined && statSync(path, { throwIfNoEntry: false })?.size)
@@ -74,22 +79,18 @@ async function* protectExisting(
   }
 }
 
-function requireReplaceable(path: string): void {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) return;
-  if (stats.isDirectory()) throw new Error(`${path} is a directory`);
-  if (!stats.isFile() || !mayBeSnapshot(path))
-    throw new Error(`${path} exists and is not a snapshot; name another file, or delete it first`);
-}
+const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Deletes the file before a signal ends the process. Returns a function that stops listening. */
-function removeOnSignal(path: string): () => void {
+/** Returns a function that stops listening. */
+function removePartialFilesOnSignal(): () => void {
   const onSignal = (signal: NodeJS.Signals): void => {
-    rmSync(path, { force: true });
+    removePartialFiles();
     process.kill(process.pid, signal);
   };
-  process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
-  return () => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
+  for (const signal of endingSignals) process.once(signal, onSignal);
+  return () => {
+    for (const signal of endingSignals) process.off(signal, onSignal);
+  };
 }
 
 type WriteSnapshot = (chunks: AsyncIterable<Uint8Array>) => Promise<unknown>;

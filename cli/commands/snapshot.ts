@@ -1,11 +1,15 @@
 // `frontdesk snapshot`. Its subcommands save, status and restore are compatible with the flags, output
 // and files of etcdctl and etcdutl, and `key` creates the cluster's recovery key.
-import fs from 'node:fs';
 import { UsageError } from '../../cluster/flags/config.js';
 import { requireFlag, parseArguments } from '../../runtime/options/flag-parser.js';
 import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
-import { restoreBackup, statusOfBackup } from '../../store/index.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
+import {
+  describeExistingKey,
+  restoreBackup,
+  statusOfBackup,
+  type ClusterStatus,
+} from '../../store/index.js';
+import { writeOutput } from '../../runtime/files/write-output.js';
 import { printable } from '../../runtime/text/sanitize.js';
 import { flagsBySubcommand, type RestoreFlags } from './snapshot-flags.js';
 import { saveSnapshotFile } from './snapshot-save.js';
@@ -44,25 +48,24 @@ async function createKey(argv: readonly string[]): Promise<void> {
     await import('../../apiserver/pki/recovery-key.js');
   const key = generateRecoveryKey();
   const client = new StoreClient(flags.kubeconfig);
-  const outcome = await client.setRecoveryKey(key.publicKey, flags.force === true);
-  if (outcome.result !== 'done') throw new Error(`cannot set a recovery key: ${outcome.reason}`);
-  makeOutputFilePrivate();
-  process.stdout.write(`${formatRecoveryKey(key)}\n`);
+  const isForced = flags.force === true;
+  checkKeyCanBeSet(await client.status(), isForced);
+  // The cluster must not seal snapshots to a key that a full disk or a closed pipe has lost.
+  await writeOutput('-', `${formatRecoveryKey(key)}\n`, { holdsSecrets: true });
+  const outcome = await client.setRecoveryKey(key.publicKey, isForced);
+  if (outcome.result !== 'done')
+    throw new Error(`the printed key ${key.id} could not be set: ${outcome.reason}`);
   process.stderr.write(
     `From now on, snapshots carry the server's keys, sealed to the recovery key ${key.id}.\n` +
       'It cannot be shown again. Keep it apart from the servers and their snapshots.\n',
   );
 }
 
-/** A shell creates the target of a redirection with its umask, which usually lets all users read it. */
-function makeOutputFilePrivate(): void {
-  const { fd } = process.stdout;
-  try {
-    if (fs.fstatSync(fd).isFile()) fs.fchmodSync(fd, 0o600);
-  } catch (error) {
-    // The cluster already uses the key, so it must still be printed.
-    process.stderr.write(`warning: cannot make the key's file private: ${errorMessage(error)}\n`);
-  }
+/** The server decides. This only keeps a key that it would refuse from being printed. */
+function checkKeyCanBeSet({ hasQuorum, recoveryKeyId }: ClusterStatus, isForced: boolean): void {
+  if (!hasQuorum) throw new Error('cannot set a recovery key: this member has no quorum');
+  if (typeof recoveryKeyId === 'string' && !isForced)
+    throw new Error(`cannot set a recovery key: ${describeExistingKey(printable(recoveryKeyId))}`);
 }
 
 async function status(argv: readonly string[]): Promise<void> {

@@ -4,9 +4,9 @@ import { rename, rm } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import type { EtcdConfig } from '../../cluster/flags/etcd-config.js';
+import { partSuffix } from '../../runtime/files/replace-file.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
 import {
-  partSuffix,
   startEtcdApi,
   type EtcdApiOptions,
   type EtcdServer,

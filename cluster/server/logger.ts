@@ -63,6 +63,7 @@ export const logMessages = {
   'etcd client request failed': 'error',
   'scheduled snapshot failed': 'error',
   'the store starts empty beside snapshots with data': 'warn',
+  'deleted an older snapshot, because the disk is nearly full': 'warn',
   'failed to export trace spans': 'warn',
   'this member was removed from its cluster': 'warn',
   'store quota is near': 'warn',

@@ -1,12 +1,12 @@
-// Saves a snapshot to a directory at a fixed interval, named by time and revision. Old files are
-// deleted only after a new one is complete, and a failed attempt is retried within a minute. After
-// a restart, the schedule continues from the newest file in the directory, if that is the store's.
-import { existsSync, readdirSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+// Saves a snapshot to a directory at a fixed interval. Old files are deleted only after a new one
+// is complete, and a failed attempt is retried within a minute. After a restart, the schedule
+// continues from the member's own newest file. snapshot-directory.ts decides which files those are.
 import type { Clock } from '../../runtime/time/clock.js';
 import { ensureDirectory } from '../data-dir.js';
 import type { NodeSnapshot } from '../member-api.js';
-import { partSuffix, saveSnapshot, type SaveResult } from './save.js';
+import { saveSnapshot, type SaveResult } from './save.js';
+import type { SnapshotDirectory, SnapshotFile } from './snapshot-directory.js';
+import type { SnapshotSpace } from './snapshot-space.js';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
 
 export interface SnapshotSchedule {
@@ -22,13 +22,14 @@ export interface SnapshotScheduleDeps {
   readonly snapshot: (signal: AbortSignal) => Promise<NodeSnapshot>;
   /** A store that nothing has written to gets no snapshot, which would count as a backup. */
   readonly isEmpty: () => boolean;
-  /** Returns false for a file from before a join or a recovery, which is no backup of this store. */
-  readonly isOwnSnapshot: (path: string) => boolean;
-  /** If this is on the same file system as the snapshots, they leave space for it. */
-  readonly dataDir?: string | undefined;
+  /** Returns false for a file that is unreadable, or whose cluster did not have this member. */
+  readonly listsThisMember: (path: string) => boolean;
+  readonly directory: SnapshotDirectory;
+  /** Undefined if the store is not on a disk. */
+  readonly space?: SnapshotSpace | undefined;
   /** The store's revision when the schedule starts. */
   readonly startRevision: number;
-  /** Called if the store is empty at the start, with the newest file that has data. */
+  /** Called if the store is empty at the start, with any writer's newest file that has data. */
   readonly onDataLost?: (path: string) => void;
   readonly onFailed?: (error: unknown) => void;
 }
@@ -46,47 +47,36 @@ export interface ScheduleStatus {
 const maxRetryDelayMs = 60_000;
 /** A database can shrink, so retries rely on the size of a failed snapshot only for this long. */
 const maxSizeAgeMs = 30 * 60_000;
-/** The space that a snapshot leaves for the store's next writes, or a tenth of a small disk. */
-const maxReservedBytes = 64 * 2 ** 20;
 
 /** Takes snapshots from `start` until `stop`. */
 export class SnapshotScheduler {
-  readonly #schedule: SnapshotSchedule;
+  readonly #schedule: Omit<SnapshotSchedule, 'directory'>;
   readonly #deps: SnapshotScheduleDeps;
   readonly #stopping = new AbortController();
   #status: ScheduleStatus;
-  /** The files that were ahead of the store at the start, and have no keep marker yet. */
-  #unmarked: readonly SnapshotName[];
+  /** The paths of the files that are known to hold this store's history. */
+  readonly #known: Set<string>;
   #cancel: () => void = () => undefined;
   #running: Promise<void> | undefined;
   #requiredRevision = 0;
-  /** The last snapshot's revision, or 0 if that is ahead of the store, and so of another history. */
   #savedRevision: number;
-  /** The first snapshot after a recovery deletes no file, because the operator may try another. */
-  #skipsPruning: boolean;
   /** The size of the last snapshot, if it was not saved. Measuring it reads the whole database. */
   #unsaved: { readonly sizeBytes: number; readonly expiresAtMs: number } | undefined;
 
-  constructor(schedule: SnapshotSchedule, deps: SnapshotScheduleDeps) {
+  constructor(schedule: Omit<SnapshotSchedule, 'directory'>, deps: SnapshotScheduleDeps) {
     this.#schedule = schedule;
     this.#deps = deps;
-    const { directory, intervalMs } = schedule;
-    this.#unmarked = listSnapshots(directory).filter(
-      ({ revision }) => revision > deps.startRevision,
-    );
-    const ahead = this.#unmarked.at(-1);
-    if (ahead && deps.isEmpty()) deps.onDataLost?.(join(directory, ahead.name));
-    try {
-      this.#markToKeep();
-    } catch (error) {
-      deps.onFailed?.(error);
+    const { directory, startRevision, clock } = deps;
+    const { intervalMs } = schedule;
+    if (deps.isEmpty()) {
+      const ahead = directory.list().findLast((it) => it.revision > startRevision && !it.isPartial);
+      if (ahead) deps.onDataLost?.(ahead.path);
     }
-    const nowMs = deps.clock.now();
+    const files = this.#listFilesOfThisHistory();
+    this.#known = new Set(files.map(({ path }) => path));
     // The age of a file with a date in the future is unknown.
-    const found = listSnapshots(directory).findLast(({ timeMs }) => timeMs <= nowMs);
-    const newest = found && deps.isOwnSnapshot(join(directory, found.name)) ? found : undefined;
-    this.#skipsPruning = newest !== found;
-    this.#savedRevision = newest && newest.revision <= deps.startRevision ? newest.revision : 0;
+    const newest = files.findLast(({ timeMs }) => timeMs <= clock.now());
+    this.#savedRevision = newest?.revision ?? 0;
     this.#status = {
       intervalMs,
       lastSuccessMs: newest?.timeMs,
@@ -139,8 +129,8 @@ export class SnapshotScheduler {
   }
 
   async #takeSnapshot(): Promise<void> {
-    const { directory, intervalMs } = this.#schedule;
-    const { clock } = this.#deps;
+    const { intervalMs } = this.#schedule;
+    const { clock, directory, space } = this.#deps;
     const { signal } = this.#stopping;
     const retryDelayMs = Math.min(intervalMs, maxRetryDelayMs);
     if (this.#deps.isEmpty()) {
@@ -148,16 +138,16 @@ export class SnapshotScheduler {
       return;
     }
     try {
-      ensureDirectory(directory);
-      this.#markToKeep();
-      removePartialSnapshots(directory);
+      ensureDirectory(directory.path);
+      this.#disownUnknownFiles();
+      directory.removePartialFiles();
       if (this.#unsaved && clock.monotonic() < this.#unsaved.expiresAtMs)
-        checkFreeSpace(directory, this.#deps.dataDir, this.#unsaved.sizeBytes);
+        space?.check(this.#unsaved.sizeBytes);
       this.#unsaved = undefined;
       const snapshot = await this.#deps.snapshot(signal);
-      const name = formatName(clock.now(), snapshot.revision);
-      const { sizeBytes } = await this.#save(name, snapshot);
-      ignoreInGit(directory, writtenNames.snapshots);
+      const { path, sizeBytes } = await this.#save(snapshot);
+      this.#known.add(path);
+      ignoreInGit(directory.path, writtenNames.snapshots);
       this.#status = {
         ...this.#status,
         lastSuccessMs: clock.now(),
@@ -165,8 +155,8 @@ export class SnapshotScheduler {
         lastSizeBytes: sizeBytes,
       };
       this.#savedRevision = snapshot.revision;
-      if (!this.#skipsPruning) this.#prune(name, snapshot.revision);
-      this.#skipsPruning = false;
+      this.#prune(path);
+      space?.release();
       this.#scheduleNext(this.#isOutdated ? 0 : intervalMs);
     } catch (error) {
       if (signal.aborted) return;
@@ -176,13 +166,14 @@ export class SnapshotScheduler {
     }
   }
 
-  async #save(name: string, snapshot: NodeSnapshot): Promise<SaveResult> {
-    const { directory } = this.#schedule;
+  async #save(snapshot: NodeSnapshot): Promise<SaveResult & { readonly path: string }> {
+    const { clock, directory, space } = this.#deps;
     try {
-      checkFreeSpace(directory, this.#deps.dataDir, snapshot.sizeBytes);
-      return await saveSnapshot(join(directory, name), snapshot);
+      space?.check(snapshot.sizeBytes);
+      const path = directory.pathFor(clock.now(), snapshot.revision);
+      return { path, ...(await saveSnapshot(path, snapshot)) };
     } catch (error) {
-      const expiresAtMs = this.#deps.clock.monotonic() + maxSizeAgeMs;
+      const expiresAtMs = clock.monotonic() + maxSizeAgeMs;
       this.#unsaved = { sizeBytes: snapshot.sizeBytes, expiresAtMs };
       // A snapshot that is never read would keep its read transaction open.
       await snapshot.chunks[Symbol.asyncIterator]().return?.();
@@ -191,98 +182,41 @@ export class SnapshotScheduler {
   }
 
   /**
-   * After a restore or the loss of the data directory, these files hold data that the store lacks.
-   * A marker protects them even when the store's revision has caught up.
+   * A volume that was rolled back keeps its writer ID, but the files then hold data that the store
+   * lacks. A new ID protects them, also when the store's revision has caught up.
    */
-  #markToKeep(): void {
-    for (const { name } of this.#unmarked) writeKeepMarker(this.#schedule.directory, name);
-    this.#unmarked = [];
+  #listFilesOfThisHistory(): readonly SnapshotFile[] {
+    const { directory, startRevision, listsThisMember, onFailed } = this.#deps;
+    const files = directory.listOwn();
+    const last = files.at(-1);
+    if (last === undefined || (last.revision <= startRevision && listsThisMember(last.path)))
+      return files;
+    try {
+      directory.renewWriterId();
+    } catch (error) {
+      onFailed?.(error);
+    }
+    return [];
   }
 
-  /** Deletes the oldest snapshots. Revisions give their order, because a clock can be wrong. */
-  #prune(savedName: string, savedRevision: number): void {
-    const { directory, retention } = this.#schedule;
-    const newestFirst = listSnapshots(directory)
-      .filter(({ name, revision }) => name !== savedName && revision <= savedRevision)
-      .filter(({ name }) => !existsSync(keepMarkerOf(directory, name)))
-      .sort((a, b) => b.revision - a.revision || b.timeMs - a.timeMs);
-    for (const { name } of newestFirst.slice(retention - 1))
-      rmSync(join(directory, name), { force: true });
+  /** A clone of this member's volume has the same writer ID, until either sees a file of the other. */
+  #disownUnknownFiles(): void {
+    const { directory } = this.#deps;
+    if (directory.listOwn().every(({ path }) => this.#known.has(path))) return;
+    directory.renewWriterId();
+    this.#known.clear();
   }
-}
 
-const keepMarkerOf = (directory: string, name: string): string => join(directory, `.${name}.keep`);
-
-function writeKeepMarker(directory: string, name: string): void {
-  const marker = keepMarkerOf(directory, name);
-  // A marker from a recovery under sudo is not writable.
-  if (!existsSync(marker)) writeFileSync(marker, '');
-}
-
-/** Exempts the scheduled snapshots that are ahead of `revision` from the retention. */
-export function keepSnapshotsAfter(directory: string, revision: number): void {
-  for (const snapshot of listSnapshots(directory))
-    if (snapshot.revision > revision) writeKeepMarker(directory, snapshot.name);
-}
-
-/** Deletes the partial files that a crash has left. Other files are not touched. */
-export function removePartialSnapshots(directory: string): void {
-  for (const name of listFiles(directory)) {
-    const isPartial = name.endsWith(partSuffix) && parseName(name.slice(0, -partSuffix.length));
-    if (isPartial) rmSync(join(directory, name), { force: true });
-  }
-}
-
-/**
- * The store stops at its first failed write, so a snapshot must not fill its disk even briefly. It
- * also leaves space for a second database, which a defragmentation or a recovery needs.
- */
-function checkFreeSpace(directory: string, dataDir: string | undefined, sizeBytes: number): void {
-  if (dataDir === undefined || statSync(directory).dev !== statSync(dataDir).dev) return;
-  const { bavail, blocks, bsize } = statfsSync(directory);
-  const freeBytes = bavail * bsize;
-  const reservedBytes = sizeBytes + Math.min(maxReservedBytes, Math.floor((blocks * bsize) / 10));
-  // A file system that does not know its size reports no blocks.
-  if (blocks > 0 && freeBytes < sizeBytes + reservedBytes)
-    throw new Error(
-      `${directory} has ${freeBytes} bytes free, but the snapshot needs ${sizeBytes} and must leave ${reservedBytes} for the store; ` +
-        'free some space, or put --snapshot-dir on another disk',
-    );
-}
-
-interface SnapshotName {
-  readonly name: string;
-  readonly timeMs: number;
-  readonly revision: number;
-}
-
-/** Names such as `snapshot-20261122T101500.250Z-r42.db` sort chronologically. */
-function formatName(timeMs: number, revision: number): string {
-  return `snapshot-${new Date(timeMs).toISOString().replace(/[-:]/g, '')}-r${revision}.db`;
-}
-
-function parseName(name: string): SnapshotName | undefined {
-  const match = /^snapshot-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-r(\d{1,15})\.db$/.exec(
-    name,
-  );
-  if (!match) return undefined;
-  const [, year, month, day, hour, minute, second, revision] = match;
-  const timeMs = Date.parse(
-    `${year ?? ''}-${month ?? ''}-${day ?? ''}T${hour ?? ''}:${minute ?? ''}:${second ?? ''}Z`,
-  );
-  return { name, timeMs, revision: Number(revision) };
-}
-
-/** Lists the snapshots in a directory by the time in their names. */
-const listSnapshots = (directory: string): readonly SnapshotName[] =>
-  listFiles(directory)
-    .flatMap((name) => parseName(name) ?? [])
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
-
-function listFiles(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return []; // If the directory is unreadable, the next save reports the error.
+  /** Deletes the oldest snapshots. */
+  #prune(savedPath: string): void {
+    const { directory } = this.#deps;
+    const newestFirst = directory
+      .listOwn()
+      .filter(({ path }) => path !== savedPath && this.#known.has(path))
+      .reverse();
+    for (const file of newestFirst.slice(this.#schedule.retention - 1)) {
+      directory.remove(file);
+      this.#known.delete(file.path);
+    }
   }
 }

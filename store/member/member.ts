@@ -43,6 +43,7 @@ import { reportTaskFailure } from './task-failure.js';
 import { reportSpace } from './notices.js';
 import { readPeerSettings } from './peer-settings.js';
 import { reportSettingDifferences } from './setting-differences.js';
+import { openSnapshotFiles, type SnapshotFiles } from './snapshot-files.js';
 import type { Target } from './start/start-inputs.js';
 import { MembershipGuard } from './start/membership-guard.js';
 import { verifyDaily } from './verify-daily.js';
@@ -107,7 +108,9 @@ export class Member implements MemberApi {
    * @throws StoreError 'stopped' if the member is closed meanwhile.
    */
   async start(target: Target): Promise<void> {
-    const { replica, options } = this.#deps;
+    const { replica, options, clock } = this.#deps;
+    const snapshotFiles = options.snapshots && openSnapshotFiles(options);
+    void snapshotFiles?.space?.monitor(clock, this.#stopping.signal);
     await replica.start((request, from) => {
       // A sender without a member ID may only list the members.
       if (from === undefined && request.type !== 'members')
@@ -117,12 +120,12 @@ export class Member implements MemberApi {
     if (this.#closed) throw new StoreError('stopped');
     this.#leader.start();
     this.#monitor?.start();
-    void this.#deps.health.run(this.#deps.clock, this.#stopping.signal);
+    void this.#deps.health.run(clock, this.#stopping.signal);
     this.#guard.watchTarget(target, this.#stopping.signal).catch(options.onFatal);
     // A member that was removed while it was down never becomes ready, so `removed` also ends the
     // wait.
     await Promise.race([this.#becomeReady(), this.removed]);
-    this.#openSnapshotSchedule();
+    if (snapshotFiles) this.#openSnapshotSchedule(snapshotFiles);
     void reportSpace(this.#deps, this.#stopping.signal);
     void syncHeapAlarm(this.#deps, this.#stopping.signal);
     void verifyDaily(this.#deps, this.#stopping.signal);
@@ -298,20 +301,21 @@ export class Member implements MemberApi {
     return this.#closed;
   }
 
-  #openSnapshotSchedule(): void {
+  #openSnapshotSchedule({ directory, space }: SnapshotFiles): void {
     const { options, clock, machine, replica } = this.#deps;
     const { snapshots, onSnapshotFailed } = options;
     if (!snapshots || this.#closed) return;
     this.#snapshots = new SnapshotScheduler(snapshots, {
       clock,
-      dataDir: options.dataDir,
+      directory,
+      space,
       startRevision: machine.revision,
       snapshot: (signal) => this.#maintenance.confirmedSnapshot(signal),
       isEmpty: () => machine.revision <= 1,
-      isOwnSnapshot: (path) => listsMember(path, replica.identity.memberId),
+      listsThisMember: (path) => listsMember(path, replica.identity.memberId),
       onDataLost: (path) =>
         options.onNotice?.('the store starts empty beside snapshots with data', {
-          advice: `To restore the data, stop the server and run frontdesk recover --from=${path}`,
+          advice: `The newest may be another server's. If it is this server's, stop the server and run frontdesk recover --from=${path}`,
         }),
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),
     });

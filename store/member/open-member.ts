@@ -25,7 +25,7 @@ import { Proposer } from './proposer.js';
 import type { Target } from './start/start-inputs.js';
 import { startReplica } from './start/start-replica.js';
 import { scheduler } from '../../runtime/scheduler/scheduler.js';
-import { removePartialSnapshots } from '../backup/schedule.js';
+import { openSnapshotFiles } from './snapshot-files.js';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
 
 /**
@@ -34,6 +34,17 @@ import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
  * aborts while it waits for the cluster.
  */
 export async function openMember(options: MemberOptions): Promise<Member> {
+  const explain = (error: unknown): unknown =>
+    openSnapshotFiles(options)?.space?.explain(error) ?? error;
+  const onFatal = (error: unknown): void => {
+    options.onFatal(explain(error));
+  };
+  return lockAndStart({ ...options, onFatal }).catch((error: unknown) => {
+    throw explain(error);
+  });
+}
+
+async function lockAndStart(options: MemberOptions): Promise<Member> {
   const { dataDir, signal } = options;
   const unlock = dataDir === undefined ? () => undefined : await lockDataDir(dataDir);
   try {
@@ -69,12 +80,14 @@ export async function openMember(options: MemberOptions): Promise<Member> {
   }
 }
 
-/** A partial snapshot may take the space that the store needs to start. */
-function freeSnapshotSpace({ snapshots, onSnapshotFailed }: MemberOptions): void {
+/** Partial and older snapshots may take the space that the store needs to start. */
+function freeSnapshotSpace(options: MemberOptions): void {
   try {
-    if (snapshots) removePartialSnapshots(snapshots.directory);
+    const files = openSnapshotFiles(options);
+    files?.directory.removePartialFiles();
+    files?.space?.release();
   } catch (error) {
-    onSnapshotFailed?.(error);
+    options.onSnapshotFailed?.(error);
   }
 }
 

@@ -32,6 +32,7 @@ type MemberNotice =
   | 'this member could not return through --join if it lost its disk'
   | '--join has no effect: this server is a cluster of its own'
   | 'the store starts empty beside snapshots with data'
+  | 'deleted an older snapshot, because the disk is nearly full'
   | '--force-new-cluster found no data, so the store starts empty';
 
 export interface MemberOptions {

@@ -2,16 +2,14 @@
 // data is first staged beside `member`, so an error leaves `member` as it was. Before that, a
 // replacement that was interrupted is finished or discarded.
 import fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
 import type { Clock } from '../../runtime/time/clock.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
 import type { BackendWrite } from '../backend/backend.js';
 import { openLmdbBackend } from '../backend/lmdb-backend.js';
 import { BackupRejectedError } from '../backup/errors.js';
 import { newClusterWrites, revisionBumpWrites } from '../backup/import-buckets.js';
 import { bootstrapHardState, createWal } from '../backup/restore.js';
-import { keepSnapshotsAfter } from '../backup/schedule.js';
 import type { SealedKeys } from '../backup/sealed-keys.js';
 import { bootstrapPosition } from '../consensus/open-replica.js';
 import { nodeDisk } from '../consensus/wal/disk.js';
@@ -92,7 +90,6 @@ async function stageRecovery(
   const newRevision = chooseRevision(old.highestRevision, clock.now());
   await startNewCluster(staging, old, newRevision, random);
   const { revision, keyCount } = old.source;
-  keepNewerSnapshots(revision, options);
   const files = (await plan?.writeFiles()) ?? [];
   const names = fs.readdirSync(staging, { recursive: true, encoding: 'utf8' });
   giveToOwner([...files, staging, ...names.map((name) => join(staging, name))], dataDir);
@@ -160,25 +157,8 @@ async function checkRecovery(
 }
 
 /**
- * After the revision bump, the server cannot tell that these files have writes that it lacks. Its
- * --snapshot-dir is unknown here, so this covers the default and the directory of the source.
- */
-function keepNewerSnapshots(revision: number, { dataDir, from, onWarning }: SourceOptions): void {
-  const directories = [join(dataDir, 'snapshots'), ...(from === undefined ? [] : [dirname(from)])];
-  for (const directory of directories) {
-    try {
-      keepSnapshotsAfter(directory, revision);
-    } catch (error) {
-      onWarning(
-        `the newer snapshots in ${directory} could not be protected from --snapshot-retention, so copy those that you need: ${errorMessage(error)}`,
-      );
-    }
-  }
-}
-
-/**
  * No store sustains 100,000 revisions a second. Until the year 2286, the result has at most 15
- * digits, which is what backup/schedule.ts and the console's routes accept.
+ * digits, which is what backup/snapshot-directory.ts and the console's routes accept.
  */
 const revisionsPerMs = 100;
 const minRevisionBump = 1_000_000_000;

@@ -163,4 +163,29 @@ describeAsRoot('a full disk', () => {
     check_client`,
     asRoot,
   );
+
+  itRuns(
+    'costs the older snapshots first, also at a start, and the error names the others',
+    `
+    ${smallDisk}
+    export FRONTDESK_SNAPSHOT_INTERVAL=1s
+    start_server
+    create_runaway_objects 40 50000
+    has_snapshots() { [[ $(find frontdesk-data/snapshots -name '*.db' -size +1M | wc -l) == $1 ]]; }
+    eventually has_snapshots 3
+    head -c $(($(df --output=avail -B1 frontdesk-data | tail -n 1) - 3000000)) /dev/zero > frontdesk-data/other
+    eventually has_snapshots 1
+    kubectl create configmap running
+    rm frontdesk-data/other
+    eventually has_snapshots 3
+    stop_servers
+    newest=$(ls frontdesk-data/snapshots/*.db | tail -n 1)
+    ${fillDisk('other')}
+    start_server
+    [[ $(ls frontdesk-data/snapshots/*.db) == "$newest" ]]
+    ${fillDisk('more')}
+    fails_with '' create_runaway_objects 1000 50000
+    eventually has_logged '1 snapshot holds'`,
+    asRoot,
+  );
 });

@@ -11,6 +11,7 @@
 import { createHash } from 'node:crypto';
 import { errorMessage } from '../../../runtime/text/error-message.js';
 import {
+  describeExistingKey,
   isPeerUrl,
   staleSnapshotWarning,
   StoreError,
@@ -113,9 +114,7 @@ async function setRecoveryKey(
   const previous = await mapStoreErrors(readRecoveryKey(store));
   const refuse = (reason: string): Reply => outcomeReply(context, { result: 'refused', reason });
   if (previous.key && previous.key.id !== key.id && context.query.get('force') !== 'true')
-    return refuse(
-      `the cluster already has the recovery key ${previous.key.id}. If it is lost or compromised, replace it with --force. Earlier snapshots still need the old key`,
-    );
+    return refuse(describeExistingKey(previous.key.id));
   if (!(await mapStoreErrors(writeRecoveryKey(store, key, previous))))
     return refuse('another request has just set a recovery key');
   return outcomeReply(context, { result: 'done' });

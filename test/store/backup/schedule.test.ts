@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { SnapshotScheduler } from '../../../store/backup/schedule.js';
+import { SnapshotDirectory } from '../../../store/backup/snapshot-directory.js';
+import { SnapshotSpace } from '../../../store/backup/snapshot-space.js';
 import { readBackupStatus } from '../../../store/backup/status.js';
 import { writeBackup } from '../../../store/backup/write-backup.js';
 import { encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
@@ -41,16 +43,17 @@ async function takeSnapshot(signal): Promise<NodeSnapshot> {
 function schedule(
   retention = 2,
   isEmpty = () => false,
-  isOwnSnapshot = () => true,
+  listsThisMember = () => true,
 ): SnapshotScheduler {
   const scheduler = new SnapshotScheduler(
-    { intervalMs: 10 * minuteMs, directory: snapshots, retention },
+    { intervalMs: 10 * minuteMs, retention },
     {
       clock,
       startRevision: revision,
       snapshot: takeSnapshot,
       isEmpty,
-      isOwnSnapshot,
+      listsThisMember,
+      directory: new SnapshotDirectory(snapshots, dir),
       onFailed: (error) => failures.push(error),
     },
   );
@@ -73,13 +76,20 @@ async function advance(running: SnapshotScheduler, minutes: number): Promise<voi
   await new Promise(setImmediate);
 }
 
+/** Lists the names without their writer IDs. */
 const files = (): string[] =>
   readdirSync(snapshots)
     .filter((name) => name !== '.gitignore')
+    .map((name) => name.replace(/Z-[0-9a-f]{12}-/, 'Z-'))
     .sort();
+
+const ownFiles = () => new SnapshotDirectory(snapshots, dir).listOwn();
+const pathFor = (timeMs, fileRevision) =>
+  new SnapshotDirectory(snapshots, dir).pathFor(timeMs, fileRevision);
 
 beforeAll(async () => {
   dir = await mkdtemp(join(tmpdir(), 'frontdesk-schedule-'));
+  mkdirSync(join(dir, 'member'));
 });
 afterAll(() => rm(dir, { recursive: true }));
 beforeEach(() => {
@@ -104,7 +114,7 @@ describe('scheduled snapshots', () => {
       'snapshot-20261122T102500.250Z-r3.db',
       'snapshot-20261122T103500.250Z-r4.db',
     ]);
-    const found = await readBackupStatus(join(snapshots, files()[1] ?? ''));
+    const found = await readBackupStatus(ownFiles()[1].path);
     expect(found).toMatchObject({ revision: 4, totalKeys: 3 });
     expect(running.status()).toEqual({
       intervalMs: 10 * minuteMs,
@@ -133,7 +143,7 @@ describe('scheduled snapshots', () => {
     const first = schedule();
     await advance(first, 0);
     await first.stop();
-    const half = join(snapshots, 'snapshot-20261122T101700.250Z-r9.db.part');
+    const half = `${pathFor(startMs + 2 * minuteMs, 9)}.0123abcd.part`;
     writeFileSync(half, 'half');
     writeFileSync(join(snapshots, 'notes.txt'), 'of somebody else');
     clock.advance(4 * minuteMs);
@@ -151,7 +161,7 @@ describe('scheduled snapshots', () => {
     ]);
   });
 
-  it('start at once beside the files of an earlier cluster, and delete those only later', async () => {
+  it('start at once beside the files of an earlier cluster, and keep those', async () => {
     const first = schedule(1);
     await advance(first, 0);
     await first.stop();
@@ -161,7 +171,20 @@ describe('scheduled snapshots', () => {
     expect(files()).toHaveLength(2);
     await advance(second, 10);
     await second.stop();
-    expect(files()).toEqual(['snapshot-20261122T102500.250Z-r4.db']);
+    expect(files()).toEqual([
+      'snapshot-20261122T101500.250Z-r2.db',
+      'snapshot-20261122T102500.250Z-r4.db',
+    ]);
+  });
+
+  it('of two clones of one volume do not displace each other', async () => {
+    const original = schedule(1);
+    await advance(original, 0);
+    const clone = schedule(1);
+    for (const running of [clone, original, clone, clone, clone]) await running.run();
+    await Promise.all([original.stop(), clone.stop()]);
+    expect(files()).toContain('snapshot-20261122T101500.250Z-r4.db');
+    expect(files()).toContain('snapshot-20261122T101500.250Z-r7.db');
   });
 
   /** Restarts the schedule at another time, and returns the revisions of the files afterwards. */
@@ -234,7 +257,7 @@ describe('scheduled snapshots', () => {
 
   it('do not count a file that is ahead of the store as having a required revision', async () => {
     mkdirSync(snapshots, { recursive: true });
-    writeFileSync(join(snapshots, 'snapshot-20261122T101400.000Z-r900.db'), '');
+    writeFileSync(pathFor(startMs - minuteMs, 900), '');
     const running = schedule();
     running.requireRevision(2);
     await advance(running, 0);
@@ -258,9 +281,11 @@ it('a retry on a full disk does not read the database, until its size may have c
     reads++;
     return { ...(await takeSnapshot(signal)), ...(reads === 1 && { sizeBytes: 2 ** 52 }) };
   };
+  const directory = new SnapshotDirectory(snapshots, dir);
+  const space = new SnapshotSpace({ directory, dataDir: dir });
   const scheduler = new SnapshotScheduler(
-    { intervalMs: 600 * minuteMs, directory: snapshots, retention: 1 },
-    { clock, dataDir: dir, startRevision: revision, snapshot, isEmpty: () => false },
+    { intervalMs: 600 * minuteMs, retention: 1 },
+    { clock, directory, space, startRevision: revision, snapshot, isEmpty: () => false },
   );
   await scheduler.run();
   for (let minute = 1; minute < 30; minute++) await advance(scheduler, 1);

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
@@ -58,4 +58,41 @@ it("a member's schedule continues from its own last snapshot, but not from anoth
   const onNotice = (_message, { advice }) => notices.push(advice);
   expect(lastRevisionOf(await nodes.start('b', { ...options, onNotice }))).toBe(none);
   expect(notices).toContainEqual(expect.stringMatching(/recover --from=.*snapshot-.*\.db$/));
+});
+
+it("members that share a directory delete only their own files, and none of 0.12.0's", async () => {
+  const nodes = new TestNodes();
+  onTestFinished(() => nodes.close());
+  const directory = join(nodes.root, 'snapshots');
+  const foreign = [
+    '-r2.db',
+    '-r2.db.part',
+    '-0123456789ab-r2.db',
+    '-0123456789ab-r2.db.0123abcd.part',
+  ].map((end) => `snapshot-20200101T000000.000Z${end}`);
+  mkdirSync(directory);
+  for (const name of foreign) writeFileSync(join(directory, name), '');
+  await nodes.bootstrap('a', 'b');
+  const options = { snapshots: { directory, intervalMs: 1e7, retention: 1 } };
+  const members = [];
+  for (const name of ['a', 'b']) {
+    await nodes.stop(name);
+    members.push(await nodes.start(name, options));
+  }
+  const put = { type: 'put', key: Buffer.from('key'), value: Buffer.from('value') };
+  const saveNext = async (member) => {
+    const { revision } = await member.store.txn({ compare: [], success: [put], failure: [] });
+    await member.snapshotSchedule.run();
+    return revision;
+  };
+  await saveNext(members[0]);
+  const revisions = [await saveNext(members[0]), await saveNext(members[1])];
+  expect(
+    readdirSync(directory)
+      .filter((name) => name !== '.gitignore')
+      .sort(),
+  ).toEqual([
+    ...foreign.sort(),
+    ...revisions.map((revision) => expect.stringContaining(`-r${revision}.db`)),
+  ]);
 });

@@ -241,17 +241,6 @@ describe('recoverDataDir', () => {
     ]);
   });
 
-  it('exempts newer scheduled snapshots from the retention, in the default directory and beside the source', async () => {
-    const nameAt = (revision: number) => `snapshot-20260101T000000.000Z-r${revision}.db`;
-    const [saved, newer] = [nameAt(old.revision - 1), nameAt(old.revision)];
-    const directories = [join(dataDir, 'snapshots'), join(dataDir, 'elsewhere')];
-    for (const directory of directories)
-      for (const name of [saved, newer]) fs.cpSync(snapshot, join(directory, name));
-    await recover({ from: join(directories[1], saved) });
-    for (const directory of directories)
-      expect(listTree(directory)).toEqual([`.${newer}.keep`, saved, newer]);
-  });
-
   // Only root can give a file away.
   if (process.geteuid?.() === 0)
     it.each(['.', 'member', 'pki'])(
