@@ -61,7 +61,7 @@ export const flags = {
   },
   'in-memory': switchFlag('Keep all data in memory. Only the kubeconfig is written to disk.'),
   kubeconfig: fileFlag(
-    "Path to write the admin kubeconfig to. A file that is not frontdesk's is refused. Default: the file kubeconfig in --data-dir.",
+    "Path to write the admin kubeconfig to. A file that is not this server's is refused. Default: the file kubeconfig in --data-dir.",
   ),
   'storage-layout': {
     value: 'NAME',

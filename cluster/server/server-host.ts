@@ -8,7 +8,7 @@ import type { Config } from '../flags/config.js';
 import { openServiceAccountTokens } from './auth/service-account-keys.js';
 import { openCaBundle } from './certs/ca-bundle.js';
 import { readCredentials, servingFilesOf } from './certs/credential-files.js';
-import { checkReplaceable } from './certs/replaceable-kubeconfig.js';
+import { checkOwnKubeconfig } from './certs/kubeconfig-owner.js';
 import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.js';
 import { openTransport } from './storage-backend/peer-transport.js';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
@@ -21,7 +21,7 @@ export interface ServerHost {
   readonly openTransport: typeof openTransport;
   /** Holds the member's WAL and backend in place of the data directory. */
   readonly storage?: MemberStorage;
-  readonly checkKubeconfigReplaceable: typeof checkReplaceable;
+  readonly checkKubeconfigReplaceable: typeof checkOwnKubeconfig;
   readonly readCredentials: typeof readCredentials;
   readonly openPki: (config: Config) => Promise<RotationDeps['pki']>;
   readonly openCaBundle: typeof openCaBundle;
@@ -32,7 +32,7 @@ export interface ServerHost {
 export const nodeHost: ServerHost = {
   listen: (...args) => Listener.listen(...args),
   openTransport,
-  checkKubeconfigReplaceable: checkReplaceable,
+  checkKubeconfigReplaceable: checkOwnKubeconfig,
   readCredentials,
   openPki: async (config) => {
     const writtenDir = config.inMemory ? undefined : config.dataDir;

@@ -84,7 +84,7 @@ export async function startServer(
     serverDeps.log('settings are ignored', { settings: config.ignoredSettings.join(' ') });
   // An invalid file is reported before the store is opened.
   if (config.kubeconfigPath !== undefined)
-    await serverDeps.host.checkKubeconfigReplaceable(config.kubeconfigPath, config.dataDir);
+    await serverDeps.host.checkKubeconfigReplaceable(config.kubeconfigPath, config);
   const credentials = await serverDeps.host.readCredentials(config);
   const { controllers, simulation } = await selectControllers(config, serverDeps);
   const testRules = await readTestRules(config);

@@ -87,7 +87,7 @@ export const browserHost = ({ transport, storage, onListening }: BrowserHostDeps
       close: () => Promise.resolve(),
     });
   },
-  checkKubeconfigReplaceable: () => Promise.resolve({}),
+  checkKubeconfigReplaceable: () => Promise.resolve(),
   readCredentials: () =>
     Promise.resolve({
       tokens: [new StaticTokenAuthenticator(new Map([[token, admin]]))],

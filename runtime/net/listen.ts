@@ -3,7 +3,7 @@
 // connections.
 import type { X509Certificate } from 'node:crypto';
 import { lstatSync, rmSync } from 'node:fs';
-import { createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Server, type Socket } from 'node:net';
 import {
   createServer as createTlsServer,
   type SecureVersion,
@@ -251,16 +251,26 @@ function parseListenAddress(url: string): Pick<Target, 'path' | 'host' | 'port'>
 }
 
 async function bind(server: Server, { path, host, port }: Target): Promise<void> {
-  if (path !== undefined) removeSocket(path);
+  if (path !== undefined) await removeStaleSocket(path);
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(path === undefined ? { host, port } : { path }, resolve);
   });
 }
 
-/** Removes a socket file left by a killed process. The data directory lock detects a live one. */
-function removeSocket(path: string): void {
-  if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true) rmSync(path);
+/** Removes a socket file left by a killed process. The bind then fails if another server has it. */
+async function removeStaleSocket(path: string): Promise<void> {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() !== true) return;
+  const isStale = await new Promise<boolean>((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve(false);
+    });
+    socket.once('error', ({ code }: NodeJS.ErrnoException) => {
+      resolve(code === 'ECONNREFUSED');
+    });
+  });
+  if (isStale) rmSync(path, { force: true });
 }
 
 const closed = (server: Server): Promise<void> =>

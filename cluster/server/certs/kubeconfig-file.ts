@@ -9,6 +9,9 @@ import { readKubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
 import { clusterName, writeKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
 import type { Config } from '../../flags/config.js';
 import { ignoreInGit, literalName } from '../../../runtime/files/git-ignore.js';
+import { writeOutput } from '../../../runtime/files/write-output.js';
+import { ensureDirectory } from '../../../store/index.js';
+import { isInDataDir, withWriter, type WriterConfig } from './kubeconfig-owner.js';
 import type { Kubeconfigs } from './kubeconfigs.js';
 import { checkReplaceable, withUserEntries } from './replaceable-kubeconfig.js';
 
@@ -55,21 +58,31 @@ function isListening({ hostname, port }: URL): Promise<boolean> {
 export async function saveKubeconfig(
   path: string | undefined,
   kubeconfigs: Kubeconfigs,
-  { dataDir }: Pick<Config, 'dataDir'>,
+  config: WriterConfig,
 ): Promise<void> {
   if (path === undefined) return;
   // Other programs add entries to the file that $KUBECONFIG names, also while the server runs.
-  const edits = await checkReplaceable(path, dataDir);
+  const edits = await checkReplaceable(path, config.dataDir);
+  const text = withUserEntries(kubeconfigs.forAdmin(edits.namespace), edits);
   const directory = dirname(path);
-  const isNewDirectory = !existsSync(directory);
+  const name = literalName(basename(path));
+  const hideDirectory = (): void => {
+    ignoreInGit(directory, [name, `${name}.*.new`]);
+  };
   try {
-    await writeKubeconfig(path, withUserEntries(kubeconfigs.forAdmin(edits.namespace), edits));
+    if (isInDataDir(path, config.dataDir)) {
+      await writeKubeconfig(path, text);
+      hideDirectory();
+      return;
+    }
+    if (!existsSync(directory)) {
+      ensureDirectory(directory);
+      hideDirectory();
+    }
+    await writeOutput(path, withWriter(text, path, config), { holdsSecrets: true });
   } catch (cause) {
     throw new Error(`cannot write the kubeconfig ${path}: ${errorMessage(cause)}`, { cause });
   }
-  const name = literalName(basename(path));
-  if (isNewDirectory || (dataDir !== undefined && directory === resolve(dataDir)))
-    ignoreInGit(directory, [name, `${name}.*.new`]);
 }
 
 /** The kubeconfig of a library cluster. It is written to a temporary directory on first use. */

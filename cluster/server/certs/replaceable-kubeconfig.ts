@@ -8,6 +8,7 @@ import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.j
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { parseKubeconfig, type Kubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
 import { adminUserName, clusterName } from '../../../apiserver/pki/kubeconfig.js';
+import { resolveDestination } from '../../../runtime/files/write-output.js';
 import { UsageError } from '../../../runtime/options/flag-parser.js';
 
 const maxKubeconfigBytes = 16 * 2 ** 20;
@@ -22,7 +23,7 @@ export interface UserEdits {
 }
 
 /**
- * Accepts a file that is absent, is empty, or was written by a server.
+ * Accepts a file that is absent, is empty, or was written by any server.
  * @throws UsageError for any other file.
  */
 export async function checkReplaceable(
@@ -34,10 +35,13 @@ export async function checkReplaceable(
     new UsageError(
       `the kubeconfig would replace ${path}, which ${problem}; ${advice}, or rename that one`,
     );
+  if (path === '-')
+    throw new UsageError('--kubeconfig must name a file; frontdesk kubeconfig prints that file');
   // The write reports a path that cannot be reached.
   const stats = await stat(path).catch(() => undefined);
   if (stats === undefined) return {};
-  if (!stats.isFile()) throw refuse('is not a regular file');
+  if (!stats.isFile() || resolveDestination(path).type !== 'file')
+    throw refuse('is not a regular file');
   if (stats.size > maxKubeconfigBytes) throw refuse("is not frontdesk's kubeconfig");
   const bytes = await readFile(path);
   // A power loss can leave the server's own file filled with zeros.
@@ -74,6 +78,10 @@ export function withUserEntries(generated: string, { document }: UserEdits): str
     contexts: merge('contexts', clusterName),
   });
 }
+
+/** Returns undefined unless the bytes are a kubeconfig. */
+export const readKubeconfigDocument = (bytes: Buffer, path: string): JsonObject | undefined =>
+  parseIfKubeconfig(bytes, path)?.document;
 
 function parseIfKubeconfig(
   bytes: Buffer,

@@ -137,14 +137,18 @@ it('keeps a context in another file that it wrote, and refuses one with several 
 it('replaces an empty file, and then its own, whose namespace it keeps', async () => {
   await mkdir(join(tempDir, 'own'));
   const path = join(tempDir, 'own', 'config');
-  const { kubeconfigs } = await start('--in-memory', `--kubeconfig=${path}`);
+  const first = await start('--in-memory', `--kubeconfig=${path}`);
+  const { kubeconfigs } = first;
+  const parse = (text: string) => parseKubeconfig(Buffer.from(text), path);
   for (const text of ['', '\0\0', `${header}clusters: null\n`]) {
     await writeFile(path, text);
     await saveKubeconfig(path, kubeconfigs, { dataDir: undefined });
-    expect(await readFile(path, 'utf8')).toBe(kubeconfigs.forAdmin());
+    expect(await readKubeconfig(path)).toEqual(parse(kubeconfigs.forAdmin()));
   }
-  await writeFile(path, kubeconfigs.forAdmin('shop'));
+  const text = await readFile(path, 'utf8');
+  await writeFile(path, text.replace(/^( +)user: frontdesk-admin\n/m, '$&$1namespace: shop\n'));
+  await first.stop();
   const next = await start('--in-memory', `--kubeconfig=${path}`);
-  expect(await readFile(path, 'utf8')).toBe(next.kubeconfigs.forAdmin('shop'));
+  expect(await readKubeconfig(path)).toEqual(parse(next.kubeconfigs.forAdmin('shop')));
   expect(await readdir(join(tempDir, 'own'))).toEqual(['config']);
 });
