@@ -227,6 +227,7 @@ are hidden.`,
     examples: [
       ['Create the recovery key.', 'frontdesk snapshot key >> recovery.key'],
       ['Save a snapshot.', 'frontdesk snapshot save backup.db'],
+      ['Stream one to another program.', 'frontdesk snapshot save - | gzip > backup.db.gz'],
       [
         'Save one through the etcd API.',
         'frontdesk snapshot save backup.db --endpoints 127.0.0.1:2379',

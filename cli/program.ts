@@ -1,7 +1,7 @@
 // Dispatches the command line and imports only the selected command.
 import { asksForHelp, ownArguments, splitCommand, isServerCommand } from './command-name.js';
 import { commands } from './command-table.js';
-import { exitOnBrokenPipe, prepareClientProcess, runCommand } from './run-command.js';
+import { exitOnFailedOutput, prepareClientProcess, runCommand } from './run-command.js';
 
 export { startupComplete } from './process/startup-complete.js';
 
@@ -18,6 +18,6 @@ export async function program(argv: readonly string[]): Promise<number> {
 }
 
 async function help(command: string | undefined, args: readonly string[] = []): Promise<number> {
-  exitOnBrokenPipe();
+  exitOnFailedOutput();
   return (await import('./commands/help.js')).help(command, args);
 }

@@ -137,11 +137,11 @@ function withBaseline(run: Run, searches: readonly PathSearch[]): Run {
  * Saves the changed baselines, and adds the outcome to the report. It writes nothing if any part of
  * the run has an error such as an unreadable file, because the findings would then be incomplete.
  */
-function saveBaselines(
+async function saveBaselines(
   report: ValidateReport,
   results: readonly RunResult[],
   { pruneBaseline = false }: ValidateOptions,
-): ValidateReport {
+): Promise<ValidateReport> {
   const baselines = applyUpdates(results.flatMap(({ baselineUpdate }) => baselineUpdate ?? []));
   if (baselines.length === 0 && pruneBaseline)
     return { ...report, warnings: [...(report.warnings ?? []), 'there is no baseline to prune'] };
@@ -157,9 +157,9 @@ function saveBaselines(
     return fail('no baseline was written, because the check is incomplete');
   const files = baselines.map(({ file }) => file);
   try {
-    writeBaselines(baselines);
+    await writeBaselines(baselines);
   } catch (error) {
-    return fail(`cannot write ${files.join(', ')}: ${describeFailure(error).line}`);
+    return fail(describeFailure(error).line);
   }
   return { ...report, writtenBaselines: files };
 }

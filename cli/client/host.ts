@@ -24,6 +24,8 @@ export interface ClientHost {
   readonly name: 'frontdesk' | 'kubectl';
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
+  /** Keeps a redirected stdout from git and other users. Call it before printing a Secret. */
+  readonly protectStdout?: () => void;
   /** Also receives each error and warning that is printed, so that an editor can mark it. */
   readonly onProblem?: ((severity: 'error' | 'warning', problem: unknown) => void) | undefined;
   /** The terminal, file or pipe behind stdout. */

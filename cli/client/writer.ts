@@ -1,5 +1,6 @@
 // The common part of the commands that act on one object after another, such as label and scale: the
 // connection, the options of their requests, and the line or the object that they print.
+import { getObjects } from '../../apiserver/apimachinery/field-accessors.js';
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
@@ -11,6 +12,7 @@ import { formatValue } from '../commands/inspect-format.js';
 import { compileFlag, parseTemplate, type Template } from '../output/json-path-template.js';
 import { connect, reportError, reportWarning, type ClientHost } from './host.js';
 import { withMissingNamespace } from './missing-namespace.js';
+import { isSecret } from './secret-mask.js';
 import type { Planner, Target } from './targets.js';
 import type { WriteFlags } from './write-flags.js';
 
@@ -84,6 +86,8 @@ export class Writer {
     const name = formatObjectName(resource, object.metadata.name ?? '');
     const format = this.#format;
     const { stdout } = this.#host;
+    if (format !== undefined && format !== 'name' && holdsSecret(object))
+      this.#host.protectStdout?.();
     if (format === 'yaml' && this.#printedCount++ > 0) stdout('---\n');
     if (format === undefined) stdout(`${name} ${result}${dryRunSuffixes[this.#options.dryRun]}\n`);
     else if (format === 'name') stdout(`${name}\n`);
@@ -107,3 +111,6 @@ export class Writer {
 // Safe because the server responds to a GET with the object.
 export const readObject = async (client: ApiClient, path: string): Promise<KubeObject> =>
   (await client.json({ path })) as KubeObject;
+
+const holdsSecret = (object: KubeObject): boolean =>
+  isSecret(object) || getObjects(object, 'items').some(({ kind }) => kind === 'Secret');

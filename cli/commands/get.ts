@@ -69,11 +69,19 @@ export async function get(argv: readonly string[], host: ClientHost): Promise<nu
   const client = await connect(host, flags);
   try {
     const { targets, isComplete } = await plan(client);
+    protectSecrets(targets, output, host);
     const exitCode = await printCurrent(targets, output, flags, host);
     return isComplete ? exitCode : 1;
   } finally {
     client.close();
   }
+}
+
+/** Only the server's tables and the names cannot show the values of a Secret. */
+function protectSecrets(targets: readonly ResourceArgs[], output: Output, host: ClientHost): void {
+  if (isTable(output.format) || output.format === 'name') return;
+  if (targets.some(({ resource }) => resource.groupVersion === 'v1' && resource.kind === 'Secret'))
+    host.protectStdout?.();
 }
 
 /** Resolves arguments that have been checked to what the server has. */
@@ -131,6 +139,7 @@ async function getRaw(
   const { pathname, search } = new URL(`http://server${path}`);
   const client = await connect(host, flags);
   try {
+    if (/^\/store\/|^\/api\/v1\/(.+\/)?secrets(\/|$)/.test(pathname)) host.protectStdout?.();
     const request = { path: pathname + search, accept: 'application/json, */*' };
     for await (const text of client.stream(request)) host.stdout(text);
     return 0;
@@ -355,6 +364,7 @@ async function printListThenChanges(
   events: boolean,
   host: ClientHost,
 ): Promise<void> {
+  protectSecrets([args], output, host);
   const { client, resource, name, namespace, flags } = args;
   const { format, template, columns } = output;
   const query = selectorQuery(flags);

@@ -32,6 +32,8 @@ export async function inspect(argv: readonly string[], host: ClientHost): Promis
   if (positionals.length > (positionals[0]?.includes('/') === true ? 1 : 2))
     throw new UsageError('inspect takes one prefix, or RESOURCE NAME');
   const client = await connect(host, flags);
+  // The stored values include Secrets.
+  if (flags['keys-only'] !== true) host.protectStdout?.();
   try {
     if (flags.history !== undefined) {
       await showHistory(client, { flags, positionals }, host);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
 import { caCommonName } from '../../apiserver/pki/pki.js';
 import { UsageError } from '../../cluster/flags/config.js';
+import { writeOutput } from '../../runtime/files/write-output.js';
 import { parseArguments, type FlagValues } from '../../runtime/options/flag-parser.js';
 import {
   checkLocalKubeconfig,
@@ -38,9 +39,9 @@ export async function kubeconfig(argv: readonly string[]): Promise<number> {
   if (positionals.length > 0)
     throw new UsageError(`unexpected argument: ${JSON.stringify(positionals[0])}`);
   const user = await userFromFlags(flags);
-  process.stdout.write(
-    await (user === undefined ? readAdminKubeconfig(flags) : buildUserKubeconfig(user, flags)),
-  );
+  const text = await (user ? buildUserKubeconfig(user, flags) : readAdminKubeconfig(flags));
+  // A kubeconfig with only a certificate has no key yet, but its user adds one to the file.
+  await writeOutput('-', text, { holdsSecrets: true });
   return 0;
 }
 

@@ -1,6 +1,7 @@
 // `frontdesk member list|token|remove` shows and changes the members of the embedded store's cluster.
 import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import { writeOutput } from '../../runtime/files/write-output.js';
 import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
 import { formatBytes } from '../../runtime/text/format-bytes.js';
 import { printable } from '../../runtime/text/sanitize.js';
@@ -45,7 +46,8 @@ async function list(argv: readonly string[]): Promise<void> {
 async function token(argv: readonly string[]): Promise<void> {
   const { flags, positionals } = parseArguments(flagsBySubcommand.token, argv);
   if (positionals.length > 0) throw new UsageError('member token takes no arguments');
-  process.stdout.write(`${printable(await new StoreClient(flags.kubeconfig).createJoinToken())}\n`);
+  const joinToken = await new StoreClient(flags.kubeconfig).createJoinToken();
+  await writeOutput('-', `${printable(joinToken)}\n`, { holdsSecrets: true });
 }
 
 async function remove(argv: readonly string[]): Promise<void> {

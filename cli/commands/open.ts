@@ -1,9 +1,11 @@
 // `frontdesk open PATH` serves an etcd snapshot or data directory as a read-only Kubernetes API.
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Log } from '../../cluster/server/logger.js';
 import { startBackupServer } from '../../cluster/server/time-travel/backup-server.js';
 import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
+import { protectDescriptor } from '../../runtime/files/protect-secret.js';
+import { writeOutput } from '../../runtime/files/write-output.js';
 import { requireFlag, parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
 import { detectRoot } from '../../apiserver/storage/detect-layout.js';
 import { summarizeKeys } from '../../apiserver/storage/key-summary.js';
@@ -20,8 +22,7 @@ export async function open(argv: readonly string[]): Promise<number> {
   const [path = '', extra] = positionals;
   if (path === '' || extra !== undefined)
     throw new UsageError('open takes one path: an etcd snapshot or data directory');
-  if (flags.kubeconfig !== undefined && existsSync(flags.kubeconfig))
-    throw new UsageError(`--kubeconfig must name a new file, but ${flags.kubeconfig} exists`);
+  if (flags.kubeconfig !== undefined) requireNewFile(flags.kubeconfig);
   const encryptionConfigFile = flags['encryption-provider-config'];
   const progress = new Progress();
   const store = await openBackup({
@@ -50,7 +51,8 @@ export async function open(argv: readonly string[]): Promise<number> {
     const server = await startBackupServer(store, options);
     try {
       const stopped = waitForShutdownOrHangup();
-      const kubeconfig = writeKubeconfig(flags.kubeconfig, server.kubeconfig);
+      const kubeconfig = await writeKubeconfig(flags.kubeconfig, server.kubeconfig);
+      if (server.consoleLink !== undefined) protectDescriptor(process.stdout.fd);
       process.stdout.write(`${summaryText(summary)}\n`);
       if (encryptionConfigFile === undefined && summary.prefixes.some((it) => it.encrypted > 0))
         warn(
@@ -80,12 +82,23 @@ function warn(message: string): void {
   process.stderr.write(`Warning: ${message}\n`);
 }
 
+function requireNewFile(path: string): void {
+  if (path === '-') throw new UsageError('--kubeconfig must name a new file, not standard output');
+  if (existsSync(path))
+    throw new UsageError(`--kubeconfig must name a new file, but ${path} exists`);
+}
+
 /** Returns the path of the file, which is removed when the process exits. */
-function writeKubeconfig(path: string | undefined, text: string): string {
+async function writeKubeconfig(path: string | undefined, text: string): Promise<string> {
   if (path === undefined) return new KubeconfigFile(() => text).path;
-  writeFileSync(path, text, { mode: 0o600, flag: 'wx' });
+  // Reading a large snapshot takes long enough for another program to create the file.
+  requireNewFile(path);
+  await writeOutput(path, text, { holdsSecrets: true });
+  const target = realpathSync(path);
   process.once('exit', () => {
-    rmSync(path, { force: true });
+    // kubectl may have edited the file, but it keeps the key, which is this process's alone.
+    const key = /client-key-data: \S+/.exec(text)?.[0] ?? text;
+    if (existsSync(target) && readFileSync(target, 'utf8').includes(key)) rmSync(target);
   });
   return resolve(path);
 }

@@ -13,6 +13,7 @@ import { startServer, type RunningServer } from '../../cluster/server/server.js'
 import type { ServerDeps } from '../../cluster/server/server-context.js';
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
 import { warnIfProxyIsUnusable } from '../process/proxy-warning.js';
+import { protectDescriptor } from '../../runtime/files/protect-secret.js';
 import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
@@ -84,6 +85,8 @@ export async function run(
   const spans = tracing && (await startSpanExport(server, tracing).catch(stopAndRethrow));
   const stop = shutdown.abort.bind(shutdown);
   await beforeReady?.(server, shutdown.signal, stop).catch(stopAndRethrow);
+  // The console's link has a token.
+  if (consoleServer) protectDescriptor(process.stdout.fd);
   process.stdout.write(readyText[config.readyFormat](server, consoleServer?.newLink()));
   markStartupComplete();
   await Promise.race([

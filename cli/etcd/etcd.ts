@@ -18,6 +18,7 @@ import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../
 import { markStartupComplete } from '../process/startup-complete.js';
 import { embeddedStoreVariable, hasEtcdVariables } from '../envtest/embedded-store.js';
 import { restoreEmbeddedStore } from '../envtest/restore-store.js';
+import { exitOnFailedOutput } from '../run-command.js';
 import { clusterLogLine } from './cluster-log.js';
 import { EtcdLog, type LogFields } from './log.js';
 import {
@@ -48,6 +49,7 @@ export async function etcd(argv: readonly string[]): Promise<number> {
     return reportFlagError(error);
   }
   if (settings === undefined) {
+    exitOnFailedOutput();
     process.stdout.write(versionText());
     return 0;
   }

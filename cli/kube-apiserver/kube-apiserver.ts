@@ -9,6 +9,7 @@ import { defaultRelease } from '../../apiserver/releases/release.js';
 import { StoreClaim } from '../envtest/claim-store.js';
 import { embeddedStoreVariable } from '../envtest/embedded-store.js';
 import { logLine } from '../output/stderr-log.js';
+import { exitOnFailedOutput } from '../run-command.js';
 import { readConfig } from './flags.js';
 import { releaseFromEnvironment } from '../../cluster/flags/runtime-config.js';
 
@@ -16,6 +17,7 @@ export async function kubeApiserver(argv: readonly string[]): Promise<number> {
   try {
     if (argv.some((word) => word === '--version' || word === '--version=true')) {
       const release = releaseFromEnvironment(process.env) ?? defaultRelease.name;
+      exitOnFailedOutput();
       process.stdout.write(`Kubernetes v${release}.0\n`);
       return 0;
     }

@@ -1,6 +1,6 @@
 // `frontdesk learn` runs a local cluster, with one process and WAL per member, and the console that
 // visualizes it. Ctrl-C stops everything and removes the data, unless --data-dir is set.
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -28,6 +28,7 @@ import { runControlCommand } from './control-commands.js';
 import type { ListedMember, MemberState } from '../../console/events.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
+import { protectDescriptor } from '../../runtime/files/protect-secret.js';
 import {
   checkReplaceable,
   withUserEntries,
@@ -69,6 +70,7 @@ async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promi
     dataDirFlag === undefined
       ? await mkdtemp(join(tmpdir(), 'frontdesk-learn-'))
       : resolve(dataDirFlag);
+  requireOwnDirectory(dir);
   await checkReplaceable(join(dir, 'kubeconfig'), dir, 'choose another --data-dir');
   ensureDirectory(dir, 0o777);
   const cleanups: (() => Promise<void> | void)[] = [];
@@ -78,6 +80,8 @@ async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promi
     // The result is the instructions to print, or undefined if a signal arrived during startup.
     const text = await Promise.race([starting, shutdownRequested]);
     if (text !== undefined) {
+      // The console's link has a token.
+      protectDescriptor(process.stdout.fd);
       process.stdout.write(text);
       await shutdownRequested;
     }
@@ -86,6 +90,14 @@ async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promi
       for (const close of cleanups.reverse()) await close();
     });
   }
+}
+
+/** The lessons would replace a server's kubeconfig, or a page.json that they did not write. */
+function requireOwnDirectory(dir: string): void {
+  if (existsSync(join(dir, 'members.json'))) return;
+  const foreign = ['member/wal', 'page.json'].find((name) => existsSync(join(dir, name)));
+  if (foreign !== undefined)
+    throw new UsageError(`${join(dir, foreign)} is not from learn; choose another --data-dir`);
 }
 
 type Flags = ReturnType<typeof parseArguments<typeof learnFlags>>['flags'];

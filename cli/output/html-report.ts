@@ -18,6 +18,10 @@ export const findingsOfNotes = (notes: readonly Note[]): ReportFinding[] =>
       objectName: object?.name,
     }));
 
-/** A failure of `collect` only causes a warning too. */
-export const writeHtmlReport = (path: string, collect: () => Promise<ReportInput> | ReportInput) =>
-  writeReportFile(path, async () => renderReport(await buildReport(await collect())));
+/** A failure fails the command, whatever its verdict, which is already printed. */
+export async function writeHtmlReport(
+  path: string,
+  collect: () => Promise<ReportInput> | ReportInput,
+): Promise<void> {
+  await writeReportFile(path, await renderReport(await buildReport(await collect())));
+}

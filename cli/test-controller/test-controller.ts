@@ -12,6 +12,7 @@ import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on
 import { parseArguments, requireFlag, UsageError } from '../../runtime/options/flag-parser.js';
 import { printable } from '../../runtime/text/sanitize.js';
 import { defuseCommands } from '../output/github.js';
+import { takesStdout } from '../output/report-flag.js';
 import { runInterruptibly } from '../process/interruption.js';
 import { testControllerFlags } from './flags.js';
 import { SweepRecorder } from './html-report.js';
@@ -46,6 +47,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
       `frontdesk: this looks like a kubebuilder project. To use its own manifests, run:\n  ${suggestion}\n`,
     );
   const format = requireFlag(flags, 'output');
+  const stream = takesStdout(flags.report) ? process.stderr : process.stdout;
   const keepMs = readKeepOnFailureMs();
   const recorder = new SweepRecorder();
   let output = '';
@@ -65,7 +67,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
       onProgress: (line) => process.stderr.write(defuseCommands(`${printable(line)}\n`)),
       onRunEnd: flags.report === undefined ? undefined : recorder.onRunEnd,
       onReport: async (report) => {
-        process.stdout.write(formatters[format](report));
+        stream.write(formatters[format](report));
         if (flags.report !== undefined) await recorder.write(flags.report, report, argv);
         output = formatters.text(report);
         signal.throwIfAborted();
@@ -76,7 +78,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
     // A CI job reads the report, so a sweep that could not start must appear in it.
     if (error instanceof MissingProgramError && format !== 'text') {
       const message = `the controller could not be started: ${error.message}`;
-      process.stdout.write(formatters[format](reportWithoutRuns(message)));
+      stream.write(formatters[format](reportWithoutRuns(message)));
     }
     throw error;
   });

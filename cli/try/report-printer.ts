@@ -9,6 +9,7 @@ import type { TryReport } from '../../checkers/try/types.js';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import { printable } from '../../runtime/text/sanitize.js';
 import { formatJson } from '../output/checker-report.js';
+import { takesStdout } from '../output/report-flag.js';
 import { formatChangeReport } from './change-report.js';
 import type { CommandLine } from './command-line.js';
 import type { NamedReport } from './diagnostics.js';
@@ -32,7 +33,10 @@ export class ReportPrinter {
   readonly writesHtml: boolean;
   /** With these formats, no program may write to the terminal, where it could start a workflow command. */
   readonly isForGithub: boolean;
+  /** The descriptor for the output of the user's command. Only text may share stdout with it. */
+  readonly commandFd: 1 | 2;
   hasPrinted = false;
+  readonly #stream: NodeJS.WriteStream;
   readonly #commandLine: CommandLine;
 
   constructor(commandLine: CommandLine) {
@@ -41,6 +45,8 @@ export class ReportPrinter {
     this.output = output;
     this.writesHtml = report !== undefined;
     this.isForGithub = output === 'github' || output === 'sarif';
+    this.#stream = takesStdout(report) ? process.stderr : process.stdout;
+    this.commandFd = output === 'text' && !takesStdout(report) ? 1 : 2;
   }
 
   readonly onProgress = (line: string): void => {
@@ -112,8 +118,8 @@ export class ReportPrinter {
   /** As text, a refusal is only its line on stderr. */
   #write(report: string, isRefusal: boolean): void {
     this.hasPrinted = true;
-    if (this.output !== 'text') process.stdout.write(report);
-    else if (!isRefusal) process.stdout.write(defuseCommands(report));
+    if (this.output !== 'text') this.#stream.write(report);
+    else if (!isRefusal) this.#stream.write(defuseCommands(report));
   }
 
   /** GitHub Actions names the file. A failure to write it does not change the verdict. */

@@ -26,7 +26,9 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
     } catch (error) {
       if (signal.aborted || printer.hasPrinted) throw error;
       const { line } = describeFailure(error);
-      await printer.printRefusal(line, isSingle ? 'report' : 'summary');
+      await printer.printRefusal(line, isSingle ? 'report' : 'summary').catch((cause: unknown) => {
+        printer.onProgress(`frontdesk: ${describeFailure(cause).line}`);
+      });
       // The error decides the exit code, and is printed on stderr, in every format.
       throw error;
     }
@@ -62,14 +64,13 @@ async function runSingle(
     else await printer.printReport(files.report, schedule.failOptions);
     return files?.report.ok ?? true;
   }
-  const { onProgress, writesHtml, output } = printer;
+  const { onProgress, writesHtml } = printer;
   const settings: TrySettings = {
     ...resolveOptions({ ...only.options, onProgress, signal }, argumentNameOf),
     ...only.settings,
     onRead: changedFiles?.markRead,
-    // With JSON or JUnit, stdout has only the report, so the command writes to stderr.
-    // For GitHub, its output must pass through `onProgress`, so it gets no terminal.
-    ...(!printer.isForGithub && { terminal: output === 'text' ? 1 : 2 }),
+    // For GitHub, the command's output must pass through `onProgress`, so it gets no terminal.
+    ...(!printer.isForGithub && { terminal: printer.commandFd }),
     onTerminalLine: writesHtml ? printer.tail.add : undefined,
   };
   const keepMs = readKeepOnFailureMs();

@@ -1,8 +1,9 @@
 // Writes HTML reports, for FRONTDESK_REPORT_DIR and --report.
 import { randomBytes } from 'node:crypto';
-import { lstat, mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
+import { writeOutput } from '../../runtime/files/write-output.js';
 import { errorMessage } from '../../runtime/text/error-message.js';
 
 /** Returns an absolute path, because a test may change the working directory. */
@@ -11,7 +12,8 @@ export function readReportDirectory(env = process.env): string | undefined {
   return directory === '' ? undefined : resolve(directory);
 }
 
-export function writeTestReport(
+/** Never rejects, so that the test's own failure stays visible. */
+export async function writeTestReport(
   directory: string,
   cluster: { readonly failureReport: (failure: TestFailure) => Promise<string> },
   failure: TestFailure,
@@ -19,32 +21,18 @@ export function writeTestReport(
   const words = failure.title.match(/[A-Za-z0-9]+/g) ?? ['test'];
   // Parallel test files share the directory, and can have tests with the same name.
   const name = `${words.join('-').slice(0, 80)}-${randomBytes(3).toString('hex')}.html`;
-  return writeReportFile(join(directory, name), () => cluster.failureReport(failure));
+  const path = join(directory, name);
+  try {
+    await writeReportFile(path, await cluster.failureReport(failure));
+  } catch (error) {
+    process.stderr.write(`frontdesk: warning: cannot write the report: ${errorMessage(error)}\n`);
+  }
 }
 
-/**
- * Prints the path or a warning, and never rejects, so that the result of the run stays visible. It
- * writes to stderr itself, because test frameworks can hide `console` output.
- */
-export async function writeReportFile(path: string, render: () => Promise<string>): Promise<void> {
-  const partial = `${path}.${process.pid}.tmp`;
-  try {
-    const html = await render();
-    await mkdir(dirname(path), { recursive: true });
-    const existing = await lstat(path).catch(() => undefined);
-    if (existing === undefined || existing.isFile()) {
-      await writeFile(partial, html);
-      await rename(partial, path);
-    } else {
-      // A rename would replace the link, pipe or device itself, such as /dev/stdout.
-      await writeFile(path, html);
-    }
-    process.stderr.write(`frontdesk: wrote the report ${path}\n`);
-  } catch (error) {
-    // The removal fails for the same reason if the directory is unusable.
-    await rm(partial, { force: true }).catch(() => undefined);
-    process.stderr.write(
-      `frontdesk: warning: cannot write the report ${path}: ${errorMessage(error)}\n`,
-    );
-  }
+/** Prints the path to stderr itself, because test frameworks can hide `console` output. */
+export async function writeReportFile(path: string, html: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  // A report is meant to be shared, so it has no values of Secrets.
+  await writeOutput(path, html, { holdsSecrets: false });
+  if (path !== '-') process.stderr.write(`frontdesk: wrote the report ${path}\n`);
 }

@@ -3,13 +3,13 @@
 //
 //   accepted:
 //     - {file: "web.yaml", code: "unknown-field", severity: "error", object: "Pod/web", count: 1}
-import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { diagnosticCodes } from '../../../client/diagnostics/codes.js';
 import { compareAscending } from '../../../runtime/collections/compare.js';
 import { didYouMean } from '../../../runtime/text/suggest.js';
-import { syncPath } from '../../../runtime/files/sync-path.js';
+import { writeOutput } from '../../../runtime/files/write-output.js';
 import { baselineFileName } from '../../repository/files/find-files.js';
 import {
   findRepositoryRoot,
@@ -210,22 +210,21 @@ export function applyUpdates(allUpdates: readonly BaselineUpdate[]): Baseline[] 
   );
 }
 
-/**
- * Writes temporary files and then renames them, so that a failed write changes no baseline.
- * @throws Error if a file cannot be written.
- */
-export function writeBaselines(baselines: readonly Baseline[]): void {
-  const temporaryOf = (file: string): string => `${file}.${process.pid}.tmp`;
-  try {
-    for (const { file, entries } of baselines) {
-      const lines = [...entries]
-        .sort(([a], [b]) => compareAscending(a, b))
-        .map(([, it]) => formatEntry(it));
-      writeFileSync(temporaryOf(file), header + lines.join(''), { flag: 'wx' });
-      syncPath(temporaryOf(file));
-    }
-    for (const { file } of baselines) renameSync(temporaryOf(file), file);
-  } finally {
-    for (const { file } of baselines) rmSync(temporaryOf(file), { force: true });
+/** @throws Error if a file cannot be written. That file is then unchanged. */
+export async function writeBaselines(baselines: readonly Baseline[]): Promise<void> {
+  for (const { file, entries } of baselines) {
+    if (lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true)
+      checkLinkTarget(file);
+    const lines = [...entries]
+      .sort(([a], [b]) => compareAscending(a, b))
+      .map(([, it]) => formatEntry(it));
+    await writeOutput(file, header + lines.join(''), { holdsSecrets: false });
   }
+}
+
+/** A pull request can add a link to any file of the machine, so its target must be a baseline. */
+function checkLinkTarget(file: string): void {
+  if (!existsSync(file))
+    throw new Error(`cannot write ${file}: it is a link to a missing file; delete it`);
+  readBaseline(file);
 }

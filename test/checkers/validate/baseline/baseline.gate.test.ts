@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { pathToFileURL } from 'node:url';
@@ -82,9 +83,20 @@ describe('writeBaseline', () => {
     mkdirSync(baseline);
     expect(await write({ noBaseline: true })).toMatchObject({
       ok: false,
-      errors: [expect.stringContaining(`cannot write ${baseline}`)],
+      errors: [expect.stringContaining(`${baseline} is a directory`)],
     });
     expect(readdirSync('.')).toEqual([baseline, '.git', 'a.yaml']);
+  });
+
+  it('writes through a link only if it leads to a baseline', async () => {
+    useFiles({ 'a.yaml': service() });
+    symlinkSync('shared.txt', baseline);
+    expect((await write()).errors).toEqual([expect.stringContaining('link to a missing file')]);
+    writeFileSync('shared.txt', 'notes: mine');
+    await expect(write({ noBaseline: true })).resolves.toMatchObject({ ok: false });
+    writeFileSync('shared.txt', 'accepted: []');
+    await write();
+    expect(readEntries('shared.txt')).toEqual([expect.stringContaining('"a.yaml"')]);
   });
 
   it('writes a baseline beside each settings file', async () => {
