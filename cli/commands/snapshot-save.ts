@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
 import { findPemLayoutError } from '../../apiserver/pki/pem-file.js';
 import { removePartialFiles } from '../../runtime/files/replace-file.js';
-import { resolveDestination, type Destination } from '../../runtime/files/write-output.js';
+import { resolveDestination } from '../../runtime/files/write-output.js';
 import { UsageError } from '../../runtime/options/flag-parser.js';
 import { formatBytes } from '../../runtime/text/format-bytes.js';
 import { printable } from '../../runtime/text/sanitize.js';
@@ -32,8 +32,10 @@ export async function saveSnapshotFile(
   const stopListening = removePartialFilesOnSignal();
   const progress = new ProgressLine(process.stderr);
   progress.update('waiting for the snapshot');
-  const write: WriteSnapshot = (chunks) =>
-    saveStream(path, showProgress(protectExisting(destination, chunks, warnings), progress));
+  const write: WriteSnapshot = (chunks) => {
+    const checked = destination.type === 'file' ? protectExisting(path, chunks, warnings) : chunks;
+    return saveStream(path, showProgress(checked, progress));
+  };
   try {
     await fetch(flags, write, onWarning);
   } finally {
@@ -63,12 +65,10 @@ function usesEtcdApi({ kubeconfig, endpoints }: SaveFlags, argv: readonly string
 
 /** Either API has given its warning by the time of the first chunk. */
 async function* protectExisting(
-  destination: Destination,
+  path: string,
   chunks: AsyncIterable<Uint8Array>,
   warnings: readonly string[],
 ): AsyncIterable<Uint8Array> {
-  if (destination.type !== 'file') return yield* chunks;
-  const { path } = destination;
   for await (const chunk of chunks) {
     const staleness = warnings.find(isStaleSnapshotWarning);
     if (staleness !== undefined && statSync(path, { throwIfNoEntry: false })?.size)
