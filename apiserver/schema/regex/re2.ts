@@ -161,8 +161,12 @@ export class GoPattern {
     const removeLimit = isWorstCaseAffordable ? undefined : limitReads(searcher, text, readLimit);
     const matcher = searcher.matcher(text);
     const matches: string[] = [];
+    let previousEnd = -1;
     try {
       while (matches.length < limit && matcher.find()) {
+        // Go's FindAllString ignores an empty match directly after another match.
+        if (matcher.end() === previousEnd) continue;
+        previousEnd = matcher.end();
         if (matches.length === maxMatches) return undefined;
         matches.push(matcher.group() ?? '');
       }

@@ -13,6 +13,21 @@ import {
 import { patternSize } from '../../../../apiserver/schema/regex/pattern-size.js';
 
 describe("Go's regular expressions", () => {
+  // The results are those of FindAllString in Go 1.27.
+  it.each([
+    ['[^,]*', 'a,b', ['a', 'b']],
+    ['[^,]*', 'a,,b,', ['a', '', 'b', '']],
+    ['a*', 'baaac', ['', 'aaa', '']],
+    ['', 'a😀b', ['', '', '', '']],
+    ['x*', '😀x😀', ['', 'x', '']],
+    ['\\b', 'ab cd', ['', '', '', '']],
+    ['a|$', 'ba', ['a']],
+    ['', '', ['']],
+  ])('find all matches of %j in %j', (pattern, text, matches) => {
+    expect(goPattern(pattern).find(text, Infinity)).toEqual(matches);
+    expect(goPattern(pattern).find(text, 2)).toEqual(matches.slice(0, 2));
+  });
+
   it.each([
     ['(?i)^abc$', 'ABC'],
     ['^a(?i:b)c$', 'aBc'],
