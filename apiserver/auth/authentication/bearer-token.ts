@@ -89,8 +89,21 @@ function findLineError(line: string, fields: readonly string[] | undefined): str
   const [token, name, uid] = fields;
   if (uid === undefined)
     return 'expected at least 3 columns (token, user name, user uid), separated by commas';
+  if (isHeaderRow(fields))
+    return 'it is a header row, whose first word would be a valid token; delete it, or start it with #';
   // A spreadsheet exports a title as "Title,,,", which would otherwise be a valid token.
   return token !== '' && name === '' ? 'the user name is empty' : undefined;
+}
+
+const tokenHeading = /^(?:(?:bearer|static|api|auth|access)?token|secret|password|key)s?$/;
+const userHeading = /^(?:user|username|name|login|account)s?$/;
+
+/** A test may well use the token `token`, so a second column must look like a heading too. */
+function isHeaderRow(fields: readonly string[]): boolean {
+  const [token = '', name = '', , groups = ''] = fields.map((field) =>
+    field.toLowerCase().replaceAll(/[\s_<>-]/g, ''),
+  );
+  return tokenHeading.test(token) && (userHeading.test(name) || groups === 'groups');
 }
 
 /**

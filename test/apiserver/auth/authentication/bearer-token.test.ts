@@ -27,6 +27,26 @@ describe('a token file', () => {
     expect(() => parseTokenFile('a,b,c\ntoken,user\n')).toThrow('line 2');
   });
 
+  it.each([
+    'token,user,uid',
+    'token,user,uid,"group1,group2"',
+    '"Bearer Token","User name","UID","Groups"',
+    'TOKEN, USER_NAME, ID',
+    '<token>,<user>,<uid>',
+    'password,email,id,groups',
+  ])('is rejected with the header row %s, also below a comment', (header) => {
+    expect(() => parseTokenFile(`# staff\n${header}\na,anna,1\n`)).toThrow(
+      'line 2: it is a header row',
+    );
+  });
+
+  it.each(['token,admin,uid', 'a1b2,user,uid,groups', '#token,user,uid\na,anna,1'])(
+    'has one user with the text %j, which is no header row',
+    (text) => {
+      expect(parseTokenFile(text).size).toBe(1);
+    },
+  );
+
   it.each([' \r\n', '\r\r\n', '\r'])('keeps the quoted groups before the line end %j', (end) => {
     const users = parseTokenFile(`a,anna,1,"dev,ops"${end}b,bob,2,"ops"${end}`);
     expect([...users.values()].map(({ groups }) => groups)).toEqual([
