@@ -32,7 +32,7 @@ if ! node "$(dirname "${BASH_SOURCE[0]}")/check-node-version.cjs" 2>/dev/null; t
   node_home=$(cd "$RUNNER_TEMP" && pwd)/frontdesk-node
   if ! { [[ -d $node_home ]] || download_node "$node_home"; } ||
     ! PATH=$node_home/bin:$node_home node --version >/dev/null; then
-    echo '::error::frontdesk needs Node.js 26 or later, and could not install it. Run actions/setup-node first.'
+    echo '::error::frontdesk needs Node.js 26.15 or later, and could not install it. Run actions/setup-node first.'
     exit 2
   fi
   # The archive for Windows has no bin directory.

@@ -155,11 +155,11 @@ function writeMirror(): string {
 }
 
 describe('on an old Node.js', () => {
-  /** Returns the variables of a runner whose `node` reports version 24. */
-  function enterOldRunner() {
+  /** Returns the variables of a runner whose `node` reports an older version. */
+  function enterOldRunner(version = '24.20.0') {
     enterRepository({
       'k8s/web.yaml': lonely,
-      'old/version.cjs': "Object.defineProperty(process.versions, 'node', { value: '24.0.0' });",
+      'old/version.cjs': `Object.defineProperty(process.versions, 'node', { value: '${version}' });`,
     });
     mkdirSync('temp');
     const script = `#!/bin/sh\nexec '${process.execPath}' -r '${resolve('old/version.cjs')}' "$@"`;
@@ -174,16 +174,16 @@ describe('on an old Node.js', () => {
 
   const validate = (env) => runStep(tryStep, { command: 'validate', path: 'k8s' }, root, env);
 
-  it.each(['scripts/prepare.mjs', 'dist/bundle/commonjs/main.js'])(
-    '%s names the version that package.json requires',
-    (script) => {
-      enterOldRunner();
-      const { engines } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
-      const { status, stderr } = spawnSync('old/node', [`${root}/${script}`], { encoding: 'utf8' });
-      expect(stderr).toContain(`Node.js ${engines.node.slice('>='.length)} or later is required`);
-      expect(status).toBe(1);
-    },
-  );
+  it.each([
+    ['scripts/prepare.mjs', '24.20.0'],
+    ['dist/bundle/commonjs/main.js', '26.9.0'],
+  ])('%s on %s names the version that package.json requires', (script, version) => {
+    enterOldRunner(version);
+    const { engines } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
+    const { status, stderr } = spawnSync('old/node', [`${root}/${script}`], { encoding: 'utf8' });
+    expect(stderr).toContain(`Node.js ${engines.node.slice('>='.length)} or later is required`);
+    expect(status).toBe(1);
+  });
 
   it('the action downloads Node.js once, and runs on it', () => {
     const env = enterOldRunner();
