@@ -20,6 +20,12 @@ export const bucketNames = [
 ] as const;
 export type BucketName = (typeof bucketNames)[number];
 
+/**
+ * For the same few entries, an LMDB file has 16 pages and etcd's has 5, because LMDB keeps replaced
+ * pages for the next commit. This is the difference.
+ */
+export const spareBytes = 11 * 4_096;
+
 export interface BackendWrite {
   readonly bucket: BucketName;
   readonly key: Uint8Array;

@@ -8,6 +8,7 @@ import type { Database, RootDatabase, Transaction } from 'lmdb';
 import { requireAddressSpace } from './address-space.js';
 import {
   bucketNames,
+  spareBytes,
   type BackendView,
   type BackendWrite,
   type BucketEntry,
@@ -135,6 +136,7 @@ export class LmdbFile {
   readonly #lastKeys = new Map<string, Uint8Array>();
   #sizeBytes: number;
   #savedBytes: number;
+  /** The most that the data would have needed without compression, since the file was opened. */
   #peakBytes = 0;
   #mapBytes = 0;
   #whenViewsClosed: (() => void) | undefined;
@@ -151,14 +153,20 @@ export class LmdbFile {
     this.#path = path;
     this.#sizeBytes = statSync(path).size;
     this.#savedBytes = this.#storedChecksums()?.savedBytes ?? 0;
+    this.#updatePeak();
   }
 
   /**
-   * The size that the file would have without compression. Like the file, it does not shrink while
-   * the file is open.
+   * The size that the file would have without compression. Such a file would reuse its free pages
+   * before it grew, and would not shrink while it is open.
    */
   get sizeBytes(): number {
-    return Math.max(this.#peakBytes, this.#sizeBytes + this.#savedBytes);
+    return Math.max(this.#sizeBytes, this.#peakBytes);
+  }
+
+  #updatePeak(): void {
+    if (this.#savedBytes > 0)
+      this.#peakBytes = Math.max(this.#peakBytes, this.bytesInUse() + spareBytes);
   }
 
   /** Resolves when the transaction that creates the buckets is on disk. */
@@ -302,9 +310,9 @@ export class LmdbFile {
     const [, ...results] = await Promise.all([committed, ...appends]).catch(throwCommitError);
     // Reads in this same event-loop iteration must see the commit.
     this.#root.resetReadTxn();
-    this.#peakBytes = this.sizeBytes;
     if (!this.#options.isTemporary) this.#sizeBytes = statSync(this.#path).size;
     if (checksums) this.#savedBytes = checksums.savedBytes;
+    this.#updatePeak();
     return results.every(Boolean);
   }
 

@@ -1,4 +1,5 @@
 // Proposes commands after checking them against the backend quota and the heap.
+import { spareBytes } from '../backend/backend.js';
 import type { Replica } from '../consensus/replica.js';
 import type { Transport } from '../consensus/transport.js';
 import { heapFullError, StoreError } from '../errors.js';
@@ -12,13 +13,6 @@ import { quotaOf, type MemberSettings } from './options.js';
 
 /** The NOSPACE alarm is disarmed below this fraction of the quota, so that it does not flap. */
 const disarmThreshold = 0.9;
-
-/**
- * For the same few entries, an LMDB file has 16 pages and etcd's has 5, because LMDB keeps replaced
- * pages for the next commit. The difference is not counted, so that the first puts fit a quota of a
- * few pages, as in etcd's own tests.
- */
-const spareBytes = 11 * 4_096;
 
 /** Limits the data that has been applied but not yet committed to the backend. */
 const maxPendingBytes = 256 * 2 ** 20;
@@ -41,7 +35,10 @@ export class Proposer {
     this.#options = options;
   }
 
-  /** The bytes that count against the quota. */
+  /**
+   * The bytes that count against the quota. The spare pages do not, so that the first puts fit a quota
+   * of a few pages, as in etcd's own tests.
+   */
   get usedBytes(): number {
     const { machine } = this.#replica;
     return quotaOf(this.#options).autoDisarmNoSpace

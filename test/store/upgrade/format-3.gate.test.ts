@@ -1,5 +1,6 @@
 // When a directory has compressed values, and what they may change. rolling.gate.test.ts shows how
 // the last release treats each format.
+import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -133,6 +134,33 @@ describe('compressed values', () => {
       expect(fs.statSync(databaseOf('a')).size).toBeLessThan(2 * large.length);
     },
   );
+
+  it('reuse the space of compacted values that did not compress, also after a restart', async () => {
+    await nodes.allocateUrls('a');
+    const options = { quotaBytes: 16e6, autoDisarmNoSpace: false };
+    const first = await nodes.start('a', options);
+    const noise = () => randomBytes(1e6);
+    for (let i = 0; i < 12; i++)
+      await first.store.txn({
+        compare: [],
+        success: [{ type: 'put', key: Buffer.from('old'), value: noise() }],
+        failure: [],
+      });
+    await first.maintenance.flush();
+    await first.store.compact((await put(first, 'old', 'small')).revision);
+    await first.maintenance.flush();
+    const { dbSizeBytes } = await first.maintenance.status();
+    const fill = async (member, prefix) => {
+      for (let i = 0; i < 5; i++) {
+        await put(member, `${prefix}-${i}`, 'x'.repeat(1e6));
+        await member.maintenance.flush();
+      }
+      return (await member.maintenance.status()).dbSizeBytes - dbSizeBytes;
+    };
+    expect(await fill(first, 'first')).toBeLessThan(0.5e6);
+    await nodes.stop('a');
+    expect(await fill(await nodes.start('a', options), 'second')).toBeLessThan(0.5e6);
+  });
 
   it('free their size in use at a compaction, and their total size at a defragmentation', async () => {
     const [member] = await nodes.bootstrap('a');
