@@ -6,7 +6,7 @@ import type { FaultInjector, Trace } from '../../store/index.js';
 import type { RequestContext, Handler, Reply, Filter } from './request-context.js';
 import type { AuditLog } from './audit/audit-log.js';
 import type { FlowController } from './flow-control/controller.js';
-import { audit, withFailedAuthenticationAudit } from './filters/audit.js';
+import { audit, withAuditFlush, withFailedAuthenticationAudit } from './filters/audit.js';
 import { authenticate, type AnonymousMode, type IdentifyJoiner } from './filters/authenticate.js';
 import { authorize } from './filters/authorize.js';
 import { setDeadline } from './filters/deadline.js';
@@ -93,13 +93,16 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
     }
     context.endWork();
   };
-  return (context) =>
-    new Promise((resolve) => {
-      context.onReply(resolve);
-      testHooks?.onRequest?.(context);
-      if (trace.mark !== undefined) context.isTraced = startTracing(context, trace);
-      void serve(context);
-    });
+  return withAuditFlush(
+    deps.auditLog,
+    (context) =>
+      new Promise((resolve) => {
+        context.onReply(resolve);
+        testHooks?.onRequest?.(context);
+        if (trace.mark !== undefined) context.isTraced = startTracing(context, trace);
+        void serve(context);
+      }),
+  );
 }
 
 /**

@@ -1,6 +1,8 @@
-// Writes audit events to a stream. While too many wait for it, audited requests are refused before
-// they have any effect, so every event of an accepted request can be queued.
+// Writes audit events to a stream, and tells a response when it may leave. While the stream is
+// stalled or too many events wait for it, audited requests are refused before they have any effect,
+// so every event of an accepted request can be queued.
 import type { Writable } from 'node:stream';
+import type { Clock } from '../../../runtime/time/clock.js';
 import { tooManyRequests } from '../../apimachinery/api-error.js';
 import type { AuditPolicy } from './policy.js';
 
@@ -14,6 +16,17 @@ const reserveBytes = 4 * 1024 * 1024;
 const backlogThresholdBytes = maxQueueBytes / 2;
 const maxObjectCharsUnderLoad = 8 * 1024;
 
+/** The log is stalled once events have waited for this long, and none has been written. */
+const maxStallMs = 5_000;
+
+export type FlushResult = 'written' | 'stalled';
+
+interface Waiter {
+  /** The number of events that must have been written. */
+  readonly count: number;
+  readonly resolve: (result: FlushResult) => void;
+}
+
 export class AuditLog {
   readonly policy: AuditPolicy;
   /** The number of events that were lost. */
@@ -23,11 +36,21 @@ export class AuditLog {
   onRejected: () => void = () => undefined;
   readonly #sink: Writable;
   readonly #pending = new Set<Promise<unknown>>();
+  readonly #clock: Clock;
+  /** In the order of `count`. */
+  readonly #waiters: Waiter[] = [];
+  #queuedCount = 0;
+  #writtenCount = 0;
+  /** When an event was last written, or was queued while no other waited. */
+  #progressAtMs = 0;
+  #isStalled = false;
+  #cancelStallCheck: (() => void) | undefined;
   #lastStampMs = 0;
   #sequence = 0;
 
-  constructor(sink: Writable, policy: AuditPolicy) {
+  constructor(sink: Writable, policy: AuditPolicy, clock: Clock) {
     this.#sink = sink;
+    this.#clock = clock;
     this.policy = policy;
     sink.on('error', () => {
       this.dropped++;
@@ -55,10 +78,10 @@ export class AuditLog {
 
   /**
    * Accepts a request, whose events may then be written.
-   * @throws ApiError 429 while the queue is full.
+   * @throws ApiError 429 while the log is stalled or the queue is full.
    */
   admit(): void {
-    if (this.#hasSpace(maxQueueBytes)) return;
+    if (!this.#isStalled && this.#hasSpace(maxQueueBytes)) return;
     this.rejected++;
     this.onRejected();
     throw tooManyRequests('the audit log is stalled, so the request cannot be recorded', 1);
@@ -66,8 +89,47 @@ export class AuditLog {
 
   /** Queues an event of an accepted request. The limits on concurrent requests bound these. */
   write(line: string): void {
-    if (this.#sink.writable) this.#sink.write(line);
-    else this.dropped++;
+    if (!this.#sink.writable) {
+      this.dropped++;
+      return;
+    }
+    if (this.#writtenCount === this.#queuedCount) this.#progressAtMs = this.#clock.monotonic();
+    this.#queuedCount++;
+    this.#sink.write(line, this.#onWritten);
+  }
+
+  /** Resolves when the events that are queued now have been written, or the log is stalled. */
+  flush(): Promise<FlushResult> {
+    if (this.#writtenCount === this.#queuedCount) return Promise.resolve('written');
+    if (this.#cancelStallCheck === undefined) this.#checkStall();
+    if (this.#isStalled) return Promise.resolve('stalled');
+    return new Promise((resolve) => this.#waiters.push({ count: this.#queuedCount, resolve }));
+  }
+
+  readonly #onWritten = (error: Error | null | undefined): void => {
+    if (error) {
+      this.#stall();
+      return;
+    }
+    this.#writtenCount++;
+    this.#progressAtMs = this.#clock.monotonic();
+    this.#isStalled = false;
+    while (this.#waiters[0]?.count === this.#writtenCount)
+      this.#waiters.shift()?.resolve('written');
+  };
+
+  /** All responses share one timer, which is not reset for each of them. */
+  readonly #checkStall = (): void => {
+    this.#cancelStallCheck = undefined;
+    if (this.#writtenCount === this.#queuedCount) return;
+    const remainingMs = this.#progressAtMs + maxStallMs - this.#clock.monotonic();
+    if (remainingMs > 0) this.#cancelStallCheck = this.#clock.after(remainingMs, this.#checkStall);
+    else this.#stall();
+  };
+
+  #stall(): void {
+    this.#isStalled = true;
+    for (const { resolve } of this.#waiters.splice(0)) resolve('stalled');
   }
 
   /** Queues an event of a request that bypasses `admit`, or drops it if the reserve is used up. */
@@ -96,6 +158,8 @@ export class AuditLog {
   }
 
   close(): Promise<void> {
+    this.#cancelStallCheck?.();
+    this.#stall();
     return new Promise((resolve) => {
       if (this.#sink.destroyed) resolve();
       else this.#sink.end(resolve);

@@ -1,13 +1,16 @@
 // The audit filter. Evaluates the audit policy and writes an event at each stage of a request.
-// Long-running requests also get ResponseStarted when their headers are sent.
+// Long-running requests also get ResponseStarted when their headers are sent. As in kube-apiserver's
+// blocking mode, a response leaves only after its events have been written.
 import type { AuditLog } from '../audit/audit-log.js';
 import type { AuditStage } from '../audit/policy.js';
 import { AuditRecord } from '../audit/audit-event.js';
 import { nameFromFieldSelector } from '../../auth/authorization/request-selectors.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { RequestContext, Filter } from '../request-context.js';
+import { timeout } from '../../apimachinery/api-error.js';
+import type { RequestContext, Filter, Handler } from '../request-context.js';
 import { isHealthPath } from '../endpoints/healthz.js';
 import { inspectedObject } from './authorize.js';
+import { statusReply } from './error-to-status.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
 
 export const audit =
@@ -36,6 +39,19 @@ export const withFailedAuthenticationAudit =
     }
   };
 
+/** Holds back each reply until its events are in the log, so that a crash cannot lose them. */
+export function withAuditFlush(log: AuditLog | undefined, handler: Handler): Handler {
+  if (log === undefined) return handler;
+  return async (context) => {
+    const reply = await handler(context);
+    if (context.record === undefined || isMonitoring(context.info)) return reply;
+    if ((await log.flush()) === 'written' || reply.code >= 400) return reply;
+    const error = timeout('the audit log is stalled; the request may have taken effect');
+    context.code = error.code;
+    return statusReply(context, error);
+  };
+}
+
 const unknownUser: UserInfo = { name: '', uid: '', groups: [], extra: {} };
 
 function auditRejection(log: AuditLog, context: RequestContext): void {
@@ -48,6 +64,8 @@ function auditRejection(log: AuditLog, context: RequestContext): void {
     log.writeIfPossible(record.toLine(context, 'ResponseStarted', log));
   });
 }
+
+const timeoutCode = 504;
 
 function beginAudit(log: AuditLog, context: RequestContext): void {
   const info = auditedRequestInfo(context);
@@ -66,14 +84,17 @@ function beginAudit(log: AuditLog, context: RequestContext): void {
     else log.write(line);
   };
   write('RequestReceived');
-  // Wait for the handler too, so that a client cannot hide the outcome by disconnecting.
-  context.onSettled(() => {
-    write('ResponseComplete');
+  let isComplete = false;
+  const complete = (): void => {
+    if (!isComplete) write('ResponseComplete');
+    isComplete = true;
+  };
+  context.onReply(({ code }) => {
+    if (isLongRunning(context.info)) write('ResponseStarted');
+    else if (code !== timeoutCode) complete();
   });
-  if (isLongRunning(context.info))
-    context.onReply(() => {
-      write('ResponseStarted');
-    });
+  // After a timeout, this waits for the handler, so that a client cannot hide the outcome.
+  context.onSettled(complete);
 }
 
 /** A stalled log must not get the server restarted, or hide the metrics that report the stall. */

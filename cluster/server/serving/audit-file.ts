@@ -37,7 +37,7 @@ export async function openAuditLog(
         );
   if (path === undefined) return undefined;
   const file = await openFile(path, rotation, context);
-  const log = new AuditLog(file, policy);
+  const log = new AuditLog(file, policy, systemClock);
   log.onRejected = () => {
     logger('requests are refused because the audit log is stalled', { file: path });
   };

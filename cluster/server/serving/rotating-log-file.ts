@@ -240,7 +240,10 @@ async function listBackups(path: string): Promise<{ path: string; timeMs: number
         uncompressedName.length - extension.length,
       );
       const timeMs = Date.parse(`${time.replace(/T(\d\d)-(\d\d)-/, 'T$1:$2:')}Z`);
-      return Number.isNaN(timeMs) ? [] : [{ path: join(directory, name), timeMs }];
+      // Date.parse also accepts the `2` of another server's `audit-2.log`.
+      const isBackup =
+        !Number.isNaN(timeMs) && basename(backupPath(path, timeMs)) === uncompressedName;
+      return isBackup ? [{ path: join(directory, name), timeMs }] : [];
     })
     .sort((a, b) => a.timeMs - b.timeMs);
 }

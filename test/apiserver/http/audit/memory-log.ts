@@ -1,6 +1,7 @@
 import { Writable } from 'node:stream';
 import { AuditLog } from '../../../../apiserver/http/audit/audit-log.js';
 import { compileAuditPolicy } from '../../../../apiserver/http/audit/policy.js';
+import { systemClock } from '../../../../runtime/time/clock.js';
 
 /** Returns an audit log whose policy has one rule, and the list that receives its events. */
 export function openMemoryLog(rule) {
@@ -11,5 +12,5 @@ export function openMemoryLog(rule) {
       done();
     },
   });
-  return { log: new AuditLog(sink, compileAuditPolicy({ rules: [rule] })), events };
+  return { log: new AuditLog(sink, compileAuditPolicy({ rules: [rule] }), systemClock), events };
 }

@@ -58,6 +58,13 @@ it('rotates between lines within a batch', async () => {
   for (const text of texts) expect(text.length).toBeLessThanOrEqual(10);
 });
 
+it("keeps the logs of other servers whose names start with this one's", async () => {
+  const others = ['audit-2.log', 'audit-2-2020-01-01T00-00-00.000.log', 'audit-2020-01-01.log'];
+  for (const name of others) await writeFile(join(tempDir, name), '');
+  const names = await write({ ...all, maxBackups: 1, maxAgeDays: 3 }, 'first one', 'second one');
+  expect(names).toEqual([...others, old('02T00-00'), 'audit.log'].sort());
+});
+
 it('removes backups beyond the count and age limits, but no unrelated files', async () => {
   await writeFile(join(tempDir, 'audit-notes.log'), '');
   const lines = ['first one', 'second one', 'third one', 'fourth one', 'fifth one'];
