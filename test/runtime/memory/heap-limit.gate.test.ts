@@ -11,11 +11,13 @@ function limitMibWith(flags: string, NODE_OPTIONS = ''): number {
 }
 
 it.each([
-  ['--max-heap-size=400', '', 380],
+  ['--max-heap-size=400', '', 352],
+  ['--max-heap-size=560', '', 464],
+  ['--max-heap-size=4000', '', 3904],
   ['--max-heap-size=400 --max-semi-space-size=64', '', 208],
   ['--max-heap-size=400 --max-semi-space-size=40', '', 208],
   ['--max-heap-size=400', '--max-old-space-size=100', 100],
-  ['--max-heap-size=400 --max-old-space-size=0', '--max-old-space-size=100', 380],
+  ['--max-heap-size=400 --max-old-space-size=0', '--max-old-space-size=100', 352],
   ['--max_old_space_size=800', '--max-old-space-size=100', 800],
   ['--max-semi-space-size=64', '--max-old-space-size="100"', 100],
 ])('with %s and NODE_OPTIONS=%s, the old generation has %d MiB', (flags, options, limitMib) => {
