@@ -3,12 +3,20 @@
 import { readFile } from 'node:fs/promises';
 import { bundlePath } from '../apiserver/paths.js';
 import { abortOnStall, defaultStallTimeoutMs } from '../runtime/net/stalled-client.js';
-import { controlHandler, routes, sendError, type RouteDeps } from './routes.js';
+import type { ResponseBudget } from '../runtime/memory/response-budget.js';
+import {
+  ConcurrencyLimitError,
+  controlHandler,
+  routes,
+  sendError,
+  type RouteDeps,
+} from './routes.js';
 import type { SessionAuth, Viewer } from './session-auth.js';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 
 interface ConsoleAppDeps extends RouteDeps {
   readonly auth: SessionAuth;
+  readonly responses: ResponseBudget;
 }
 
 type ViewerHandler = (request: Request, response: Response, viewer: Viewer) => Promise<void> | void;
@@ -20,6 +28,8 @@ const contentTypeByPath: Readonly<Record<string, string>> = {
   '/lab-dialog.js': 'text/javascript; charset=utf-8',
   '/page.css': 'text/css; charset=utf-8',
 };
+
+const typicalResponseBytes = 2 ** 20;
 
 const securityHeaders = {
   'Content-Security-Policy':
@@ -70,9 +80,14 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
       };
       serve().catch(next);
     };
-  for (const path of Object.keys(contentTypeByPath)) app.get(path, requireSession(sendFile));
-  for (const [path, createHandler] of Object.entries(routes))
-    app.get(path, requireSession(createHandler(deps)));
+  for (const path of Object.keys(contentTypeByPath))
+    app.get(path, requireSession(withinBudget(deps.responses, sendFile)));
+  for (const [path, createHandler] of Object.entries(routes)) {
+    const handler = createHandler(deps);
+    // The event streams are few, and share their batches.
+    const isBounded = path === '/events';
+    app.get(path, requireSession(isBounded ? handler : withinBudget(deps.responses, handler)));
+  }
   app.post('/commands', express.json({ limit: 4096 }), requireSession(controlHandler(deps)));
   app.use((_request: Request, response: Response) => {
     response.status(404).json({ message: 'page not found' });
@@ -83,6 +98,28 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
   });
   return app;
 }
+
+/** Reserves memory for a response, and charges its real size once that is known. */
+const withinBudget =
+  (responses: ResponseBudget, handler: ViewerHandler): ViewerHandler =>
+  async (request, response, viewer) => {
+    if (response.destroyed) return;
+    const hold = responses.open({
+      evict: () => response.destroy(),
+      createError: () => new ConcurrencyLimitError('too many large responses: try again shortly'),
+    });
+    response.on('close', () => {
+      hold.close();
+    });
+    response.on('drain', () => {
+      hold.markProgress();
+    });
+    await hold.reserve(typicalResponseBytes);
+    // A handler that streams its response waits for the client in the middle of its work.
+    hold.beginWait(0);
+    await handler(request, response, viewer);
+    hold.beginWait(response.writableLength);
+  };
 
 /**
  * Exchanges the link's token for a session cookie, and redirects to remove the token from the URL.

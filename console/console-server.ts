@@ -10,10 +10,14 @@ import { SessionAuth } from './session-auth.js';
 import type { ConsoleEvent } from './events.js';
 import { withListenFlags } from '../runtime/net/listen-error.js';
 import { closeIfReserved } from '../runtime/process/file-descriptors.js';
+import { ResponseBudget } from '../runtime/memory/response-budget.js';
+import { systemTimer } from '../runtime/time/timer.js';
 
 export interface ConsoleOptions extends ConsoleBackendOptions {
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
+  /** The budget of the server in the same process, if there is one. */
+  readonly responses?: ResponseBudget;
 }
 
 const maxConnections = 512;
@@ -24,13 +28,13 @@ export class ConsoleServer {
   readonly #server: Server;
 
   private constructor(options: ConsoleOptions) {
-    const { users } = options;
+    const { users, responses = new ResponseBudget(systemTimer) } = options;
     this.#backend = new ConsoleBackend(options, () => this.newLink());
     this.#auth = new SessionAuth(
       () => randomBytes(24).toString('hex'),
       async (token) => users?.userOfToken(token),
     );
-    const app = createConsoleApp({ ...this.#backend.routeDeps, auth: this.#auth });
+    const app = createConsoleApp({ ...this.#backend.routeDeps, auth: this.#auth, responses });
     // Safe because an Express app is a request listener.
     this.#server = withPipelining(createServer(app as Parameters<typeof createServer>[1] & object));
     this.#server.maxConnections = maxConnections;

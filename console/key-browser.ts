@@ -20,6 +20,8 @@ import type { EventOfType, KeyChange } from './events.js';
 import { describeValue, summarizeValue } from './value-summary.js';
 import { loadOnDemand } from '../runtime/process/file-descriptors.js';
 import type { KeyResponse, ListedKey, TableResponse } from './api-types.js';
+import { firstPageLimit, nextPageLimit } from '../apiserver/storage/page-limit.js';
+import { readPages } from '../apiserver/storage/read-pages.js';
 
 const loadColumns = loadOnDemand(() => import('./object-columns.js'));
 
@@ -45,8 +47,6 @@ const maxKeys = 300_000;
 const maxValues = 10_000;
 const valuesPerPage = 200;
 const keysPerPage = 2_000;
-/** The target size of a page. Pages shrink when values are large, down to a single value. */
-const maxPageBytes = 4 << 20;
 /** The maximum number of changes that are listed per revision. The rest are only counted. */
 const maxChangesPerRevision = 50;
 
@@ -84,25 +84,22 @@ export class KeyBrowser {
   /** Yields at least one page. All pages are read at one revision, and 0 means the current one. */
   async *keys(at: number, mayRead = mayReadAll): AsyncGenerator<KeyPage> {
     const range = { ...rangeOf(this.visiblePrefix), revision: at };
-    let valueLimit = valuesPerPage;
+    let valueLimit = firstPageLimit;
     for (let listedCount = 0; ;) {
       const keysOnly = listedCount >= maxValues && !this.#listsAllSizes;
       const limit = keysOnly ? keysPerPage : valueLimit;
       const page = await this.#store.range({ ...range, limit, keysOnly });
       range.revision ||= page.revision;
       const keys: ListedKey[] = [];
-      let bytes = 0;
       for (const kv of page.kvs) {
         await yieldBeforeParsing(keysOnly ? kv.key : kv.value);
-        bytes += kv.key.length + kv.value.length;
         if (mayRead(decodeUtf8(kv.key))) keys.push(toListedKey(kv));
       }
       yield { revision: range.revision, count: listedCount + page.count, keys };
       listedCount += page.kvs.length;
       const last = page.kvs.at(-1);
       if (!page.more || last === undefined || listedCount >= maxKeys) return;
-      const fitting = Math.floor((maxPageBytes * page.kvs.length) / bytes);
-      valueLimit = Math.min(valuesPerPage, Math.max(1, fitting));
+      valueLimit = Math.min(valuesPerPage, nextPageLimit(page.kvs));
       // Appending a zero byte gives the smallest key after the last one.
       range.key = Uint8Array.from([...last.key, 0]);
     }
@@ -113,17 +110,23 @@ export class KeyBrowser {
     const { prefix, revision, nowMs } = query;
     const columns = (await loadColumns()).columnsFor(prefix.slice(this.root.length + 1));
     const range = { ...rangeOf(prefix), revision, limit: maxTableRows };
-    const { kvs, count } = await this.#store.range(range);
     const rows: string[][] = [];
-    for (const kv of kvs) {
-      const key = decodeUtf8(kv.key);
-      if (!mayRead(key)) continue;
-      await yieldBeforeParsing(kv.value);
-      // The name is the first column of every table.
-      const placeholder = columns.map((_, n) => (n === 0 ? key.slice(prefix.length) : '<unknown>'));
-      rows.push(renderCells(columns, kv.value, nowMs) ?? placeholder);
+    let count: number | undefined;
+    let readCount = 0;
+    for await (const page of readPages(this.#store, range)) {
+      count ??= page.count;
+      readCount += page.kvs.length;
+      for (const kv of page.kvs) {
+        const key = decodeUtf8(kv.key);
+        if (!mayRead(key)) continue;
+        await yieldBeforeParsing(kv.value);
+        // The name is the first column of every table.
+        const name = key.slice(prefix.length);
+        const placeholder = columns.map((_, n) => (n === 0 ? name : '<unknown>'));
+        rows.push(renderCells(columns, kv.value, nowMs) ?? placeholder);
+      }
     }
-    const visibleCount = rows.length === kvs.length ? count : rows.length;
+    const visibleCount = rows.length === readCount ? (count ?? 0) : rows.length;
     return { columns: columns.map(({ name }) => name.toUpperCase()), rows, count: visibleCount };
   }
 

@@ -74,7 +74,7 @@ const maxStreams = 64;
 const maxUserStreams = 48;
 const maxConcurrentReads = 8;
 
-class ConcurrencyLimitError extends Error {}
+export class ConcurrencyLimitError extends Error {}
 
 export type RouteHandler = (
   request: RouteRequest,
@@ -222,9 +222,10 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
       const sinceMs = now() - seconds * 1000;
       const file = new PerfettoFile();
       response.attachment('frontdesk-trace.json');
-      for (const { events } of eventBuffer.buffered) {
-        response.write(file.add(events.filter(({ at }) => at >= sinceMs)));
-        await yieldToEventLoop();
+      for (const { events } of [...eventBuffer.buffered]) {
+        if (response.destroyed) return;
+        const hasCapacity = response.write(file.add(events.filter(({ at }) => at >= sinceMs)));
+        await (hasCapacity ? yieldToEventLoop() : waitForDrain(response));
       }
       response.end(file.end(now()));
     },

@@ -22,6 +22,7 @@ import { clusterVersion, etcdVersion } from './etcd-server/version.js';
 import { measureLoopDelay } from '../runtime/metrics/event-loop-monitor.js';
 import { metric, type MetricFamily } from '../runtime/metrics/metrics.js';
 import type { MemberApi } from './member-api.js';
+import { Memory } from '../runtime/memory/memory.js';
 
 export type { EtcdServer } from './etcd-server/server.js';
 
@@ -60,6 +61,7 @@ export async function startEtcdApi(node: MemberApi, options: EtcdApiOptions): Pr
   const serverOptions = {
     ...options,
     metrics: counts,
+    memory: options.memory ?? new Memory(),
     extraHandlers: [...electionService(node), ...lockService(node)],
   };
   const { listenHttpUrls = [], listenMetricsUrls = [], report = () => undefined } = options;
@@ -95,7 +97,7 @@ export async function startEtcdApi(node: MemberApi, options: EtcdApiOptions): Pr
 
 function createGateway(
   node: MemberApi,
-  options: EtcdServerOptions & { readonly metrics: EtcdMetrics },
+  options: EtcdServerOptions & { readonly metrics: EtcdMetrics; readonly memory: Memory },
 ): Gateway {
   const {
     report = () => undefined,
@@ -105,6 +107,7 @@ function createGateway(
   return new Gateway(node, etcdServices(node, options, options.metrics), {
     maxRequestBytes: getMaxRequestBytes(options),
     maxCalls: maxConcurrentStreams,
+    responses: options.memory.responses,
     slowReaderTimeoutMs,
     report,
   });

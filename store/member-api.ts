@@ -40,6 +40,8 @@ export interface Caller {
 export interface PollableWatch extends AsyncIterable<WatchBatch> {
   /** Returns the next complete revision, if one is ready. Throws the watch's final error once. */
   take(): WatchBatch | undefined;
+  /** Drops the pending batches. The watch then reads its changes from `revision` on again. */
+  rewind(revision: Revision): void;
   /** Calls `listener` when batches may have become available. The listener must defer `take`. */
   onReady(listener: () => void): void;
   /**

@@ -14,8 +14,9 @@ import type { ListPage } from '../storage/cache/watch-cache-types.js';
 import type { ListLayout } from './response/list-body.js';
 import { auditIdOf, declaredBytes, originForm } from './request-headers.js';
 import type { RequestInfo } from './filters/request-info.js';
-import type { ApiError } from '../apimachinery/api-error.js';
+import { tooManyRequests, type ApiError } from '../apimachinery/api-error.js';
 import type { Memory } from '../../runtime/memory/memory.js';
+import type { ResponseHold } from '../../runtime/memory/response-hold.js';
 
 export type Headers = Readonly<Record<string, string>>;
 
@@ -149,6 +150,7 @@ export class RequestContext {
    */
   isTraced = false;
   #controller: AbortController | undefined;
+  #hold: ResponseHold | undefined;
   #query: URLSearchParams | undefined;
   #onReply: ((reply: Reply) => void) | undefined;
   #onFinish: (() => void)[] | undefined;
@@ -206,6 +208,23 @@ export class RequestContext {
       if (this.response.destroyed) this.#controller.abort(abortReason);
     }
     return this.#controller.signal;
+  }
+
+  /** The memory that the response holds. It is created lazily, because a small one needs none. */
+  get hold(): ResponseHold {
+    if (this.#hold === undefined) {
+      this.#hold = this.memory.responses.open({
+        evict: () => {
+          this.disconnect();
+        },
+        createError: () =>
+          tooManyRequests('Too many large responses are being read, please try again later.', 1),
+        // A reader that only waits must not keep the seats that writes need.
+        onIdle: () => this.releaseSeats?.(),
+      });
+      if (this.#isFinished) this.#hold.close();
+    }
+    return this.#hold;
   }
 
   get isAborted(): boolean {
@@ -300,6 +319,7 @@ export class RequestContext {
     if (this.#isFinished) return;
     this.#isFinished = true;
     this.#controller?.abort(abortReason);
+    this.#hold?.close();
     for (const task of this.#onFinish ?? []) task();
     if (!this.#isWorking) this.#settle();
   }

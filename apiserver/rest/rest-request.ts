@@ -8,6 +8,7 @@ import type { Status } from '../apimachinery/api-error.js';
 import type { Json, KubeObject, JsonObject } from '../apimachinery/kube-object.js';
 import type { ListPage, ListedEntry, PreparedWatch, WritePrecondition } from '../storage/index.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
+import type { ResponseHold } from '../../runtime/memory/response-hold.js';
 
 export interface RestRequest {
   readonly verb: Verb;
@@ -48,6 +49,8 @@ export interface RestRequest {
   readonly signal: AbortSignal;
   /** If set, it tells whether `signal` has aborted without the cost of creating the signal. */
   readonly isAborted?: boolean | undefined;
+  /** Accounts for objects that are read from the store for the response. In-process callers have none. */
+  readonly hold?: ResponseHold | undefined;
   /** Becomes a `Warning: 299 - "..."` header. `simulation` marks one that a real server never sends. */
   readonly warn: (text: string, origin?: 'simulation') => void;
   /** The warnings so far, if the client reads them, apart from those that `simulation` marks. */
@@ -94,6 +97,7 @@ export const withRequestChanges = (
   keepsStoredFields: request.keepsStoredFields,
   isAsStored: request.isAsStored,
   signal: request.signal,
+  hold: request.hold,
   warn: request.warn,
   warnings: request.warnings,
   annotate: request.annotate,

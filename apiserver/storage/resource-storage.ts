@@ -7,7 +7,7 @@ import { alreadyExists, notFound } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { allocationsOf, listAllocated } from './allocations.js';
 import type { StoredEntry } from './cache/entry.js';
-import { historicalState, listPage, type ListQuery } from './cache/lists.js';
+import { historicalState, listPage, releaseWhenSent, type ListQuery } from './cache/lists.js';
 import type { ReadVersion, WatchStart } from './cache/read-version.js';
 import type { ListPage, PreparedWatch } from './cache/watch-cache-types.js';
 import type { CacheWatcherOptions } from './cache/cache-watcher.js';
@@ -80,14 +80,22 @@ export class ResourceStorage {
     return { entries: cache.all(namespace), unchanged };
   }
 
-  /** Waits until the watch can start. Errors that need an HTTP status are thrown here. */
-  async watch(from: WatchStart, options: CacheWatcherOptions): Promise<PreparedWatch> {
+  /**
+   * Waits until the watch can start. Errors that need an HTTP status are thrown here.
+   * @param client Its `hold` is read only if the initial state comes from the store.
+   */
+  async watch(
+    from: WatchStart,
+    options: CacheWatcherOptions,
+    client?: Pick<ListQuery, 'hold'>,
+  ): Promise<PreparedWatch> {
     const { cache, store } = this.#deps;
     const isHistorical = from.type === 'state' && store.isHistorical === true;
     if (!isHistorical) return cache.prepareWatch(from, options);
     // The cache of a past revision is not loaded, so the initial state comes from the store.
-    const entries = await historicalState(cache, options);
-    return cache.prepareWatch({ ...from, entries }, options);
+    const hold = client?.hold;
+    const state = await historicalState(cache, { ...options, hold });
+    return cache.prepareWatch({ ...from, entries: releaseWhenSent(state, hold) }, options);
   }
 
   /** @throws ApiError 400 if the namespace or the name cannot be part of a key. */

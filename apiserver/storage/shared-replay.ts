@@ -115,6 +115,7 @@ export class SharedReplay {
       for (const change of batch.changes) {
         changes.push(change);
         sizeBytes += change.sizeBytes;
+        this.#cache.memory.onCopy?.(change.sizeBytes / 2);
       }
       end = batch.revision;
       if (end >= lastRevision || sizeBytes >= maxPageBytes) break;

@@ -9,7 +9,7 @@ export interface ReplaySource {
   readonly store: KeyValueStore;
   readonly prefix: string;
   readonly reader: EntryReader;
-  /** Lets pages with the same events share the resulting changes, which a slow watcher retains. */
+  /** Lets pages with the same events share the resulting changes, and their encodings. */
   readonly shared: WeakMap<WatchEvent, Change>;
 }
 

@@ -91,6 +91,7 @@ export const logMessages = {
   'heap is nearly full': 'error',
   'heap has space again': 'info',
   "the store's quota does not fit the memory limit": 'warn',
+  'stalled clients were disconnected to free memory': 'warn',
   'watches were ended to free memory': 'warn',
   '--advertise-address is not served, because --bind-address is a loopback address': 'warn',
   'connection limit is near': 'warn',

@@ -133,6 +133,10 @@ export class FaultyWatch implements WatchSink {
     else this.#enqueue(undefined);
   }
 
+  reserve(bytes: number): Promise<void> | undefined {
+    return this.#sink.reserve?.(bytes);
+  }
+
   async drained(): Promise<void> {
     await (this.#delivering ?? this.#sink.drained?.());
   }

@@ -1,15 +1,19 @@
 // Notices that the heap or the container is nearly full, before V8 or the kernel ends the process.
-// It first drops reclaimable data, then sheds watches, and then raises the level to `full`. It
-// polls, so it adds almost nothing to a request.
+// It first drops reclaimable data, then disconnects stalled clients, then sheds watches, and then
+// raises the level to `full`. It polls, so it adds almost nothing to a request.
 import { sleep, type Clock } from '../time/clock.js';
 import { isMonitoredLimit, readMemoryLimitBytes } from './container-memory.js';
 import { Memory, type MemoryLevel } from './memory.js';
 import { fractionOf, ProcessMemory, type Usage } from './process-memory.js';
+import { maxResponseBudgetBytes } from './response-budget.js';
+import { stallSeconds } from './response-share.js';
 import { thresholds } from './thresholds.js';
 
 const pollIntervalMs = 100;
 const rarePollIntervalMs = 1_000;
 const watchCloseMs = 250;
+/** Each collection that finds memory full disconnects the clients that have stalled for the next time. */
+const evictionStepsSeconds = [stallSeconds, 3, 1];
 /** Usage includes garbage, so it must stay high for a while to deserve a warning. */
 const warnAfterMs = 60_000;
 const warningIntervalMs = 3_600_000;
@@ -19,6 +23,7 @@ type MemoryLog = (
     | 'memory limit is near'
     | 'heap is nearly full'
     | 'heap has space again'
+    | 'stalled clients were disconnected to free memory'
     | 'watches were ended to free memory',
   fields: Readonly<Record<string, string>>,
 ) => void;
@@ -37,7 +42,7 @@ interface Measurement extends Usage {
 
 /** Returns the memory of this process, which stays current until the process exits. */
 export function monitorMemory(clock: Clock, log: MemoryLog): Memory {
-  const memory = new Memory({ isMonitored: true });
+  const memory = new Memory({ isMonitored: true, clock });
   // Loading node:v8 would delay the start of a small store, but a container may be full at once.
   clock.after(isMonitoredLimit(readMemoryLimitBytes()) ? 0 : rarePollIntervalMs, () => {
     const process = new ProcessMemory(memory, readMemoryLimitBytes);
@@ -54,6 +59,8 @@ export class MemoryMonitor {
   #warnedAtMs = -Infinity;
   /** True if a collection was requested for the watch budget since memory became short. */
   #hasCollectedForWatches = false;
+  /** The steps that are left, so that new stalled clients cannot postpone the level `full` forever. */
+  #evictionSteps = [...evictionStepsSeconds];
 
   constructor(deps: MemoryMonitorDeps) {
     this.#deps = deps;
@@ -72,6 +79,7 @@ export class MemoryMonitor {
       if (isFull(memory.level) || used > thresholds.collectAbove) {
         await this.#freeMemory(usage);
       } else {
+        this.#evictionSteps = [...evictionStepsSeconds];
         this.#collectIfWatchesAreRefused(usage);
         this.#warnIfNearLimit(usage);
       }
@@ -85,7 +93,15 @@ export class MemoryMonitor {
     const heap = process.measureHeap();
     const container = process.measureContainer();
     const usage = container && fractionOf(container) > fractionOf(heap) ? container : heap;
-    return { ...usage, level: chooseLevel(memory.level, fractionOf(usage), container) };
+    const responseBytes = thresholds.responseShare * (container ?? heap).rangeBytes;
+    memory.responses.setLimit(Math.min(Math.floor(responseBytes), maxResponseBudgetBytes));
+    const level = chooseLevel(memory.level, fractionOf(usage), container);
+    if (!isFull(level) || !isContainer(usage) || fractionOf(usage) > thresholds.countResponsesAbove)
+      return { ...usage, level };
+    // The buffers of responses are bounded and soon freed, so they are no reason to reject writes.
+    const usedBytes = usage.usedBytes - memory.responses.usedBytes;
+    const levelOfData = chooseLevel(memory.level, fractionOf({ ...usage, usedBytes }), container);
+    return { ...usage, level: isFull(levelOfData) ? levelOfData : 'short' };
   }
 
   /** Without a limit, a burst of watches could fill a container so far that ending them takes the rest. */
@@ -122,6 +138,7 @@ export class MemoryMonitor {
     const isUrgent = !wasFull && (canFillQuickly(usage) || this.#hasWatchesToShed(usage));
     if ((await this.#collect(usage, isUrgent)) === 'resized') return;
     const live = this.#measure();
+    if (!wasFull && isFull(live.level) && this.#evictStalledClients(live)) return;
     const mayFreeEnough = isFull(live.level) && this.#hasWatchesToShed(live);
     if (isFull(live.level)) this.#shedWatches(live);
     // Writes are not rejected before the next collection if the shed watches may free enough.
@@ -136,6 +153,23 @@ export class MemoryMonitor {
     // V8 frees buffers in the background, and may count them until the next collection.
     if (isContainer(usage)) await process.collectNow();
     return 'collected';
+  }
+
+  /**
+   * A stalled response also keeps objects alive that the watch cache has replaced since, which no
+   * budget counts. Returns true if it has disconnected a client.
+   */
+  #evictStalledClients(usage: Usage): boolean {
+    const { memory, log } = this.#deps;
+    for (const [index, seconds] of this.#evictionSteps.entries()) {
+      const count = memory.responses.evictStalled(seconds);
+      if (count === 0) continue;
+      this.#evictionSteps.splice(0, index + 1);
+      const fields = { count: String(count), ...logFields(usage) };
+      log('stalled clients were disconnected to free memory', fields);
+      return true;
+    }
+    return false;
   }
 
   #hasWatchesToShed(usage: Usage): boolean {

@@ -1,5 +1,7 @@
 // The state of a server's memory, for its components. Only memory-monitor.ts changes the level.
 import { metric, type MetricFamily } from '../metrics/metrics.js';
+import { systemTimer, type Timer } from '../time/timer.js';
+import { ResponseBudget } from './response-budget.js';
 import { WatchBudget } from './watch-budget.js';
 
 const ranks = { normal: 0, tight: 1, short: 2, full: 3, exhausted: 4 };
@@ -7,10 +9,17 @@ const ranks = { normal: 0, tight: 1, short: 2, full: 3, exhausted: 4 };
 /** Each level includes the restrictions of the lower ones. README.md lists them. */
 export type MemoryLevel = keyof typeof ranks;
 
+interface MemoryOptions {
+  readonly isMonitored?: boolean;
+  /** Times the clients that do not read their responses. */
+  readonly clock?: Timer;
+}
+
 export class Memory {
   /** False inside another program, whose own code may fill the heap. The level then stays normal. */
   readonly isMonitored: boolean;
   readonly watches = new WatchBudget();
+  readonly responses: ResponseBudget;
   level: MemoryLevel = 'normal';
   /** The size of the old generation, including garbage. */
   heapUsedBytes = 0;
@@ -19,14 +28,15 @@ export class Memory {
   /** The open TLS connections of clients. V8's statistics omit most of their memory. */
   connectionCount = 0;
   /**
-   * Call it for each copy of a cached object, because a list can copy more than a container's free
+   * Call it for each copy of a stored object, because a list can copy more than a container's free
    * memory between two polls. It may collect garbage.
    */
   onCopy: ((bytes: number) => void) | undefined;
   /** The value of each `Reclaimable`. The keys are weak, so they need not unregister. */
   reclaimable = new WeakMap<object, unknown>();
 
-  constructor({ isMonitored = false } = {}) {
+  constructor({ isMonitored = false, clock = systemTimer }: MemoryOptions = {}) {
+    this.responses = new ResponseBudget(clock);
     this.isMonitored = isMonitored;
   }
 
@@ -88,5 +98,35 @@ export const heapMetrics = (memory = new Memory()): readonly MetricFamily[] => [
     'frontdesk_heap_limit_bytes',
     'Limit of the old generation, or 0 if it is not monitored.',
     memory.heapLimitBytes,
+  ),
+  metric(
+    'gauge',
+    'frontdesk_response_memory_bytes',
+    'Memory that responses hold until their clients have read them.',
+    memory.responses.usedBytes,
+  ),
+  metric(
+    'gauge',
+    'frontdesk_response_memory_limit_bytes',
+    'Budget for the memory of responses.',
+    memory.responses.limitBytes,
+  ),
+  metric(
+    'gauge',
+    'frontdesk_response_memory_queued_requests',
+    'Number of requests that wait for memory for their response.',
+    memory.responses.queuedCount,
+  ),
+  metric(
+    'counter',
+    'frontdesk_response_memory_rejected_requests_total',
+    'Number of requests that were rejected after they had waited for memory.',
+    memory.responses.refusedCount,
+  ),
+  metric(
+    'counter',
+    'frontdesk_response_memory_disconnects_total',
+    'Number of clients that were disconnected because they held memory and had stopped reading.',
+    memory.responses.evictedCount,
   ),
 ];

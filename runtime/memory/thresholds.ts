@@ -5,6 +5,8 @@ const mib = 2 ** 20;
 export const thresholds = {
   // These are fractions of the range below the limit, whose rest is for lists and deletions. The
   // gaps keep the level from flapping, and the monitor from requesting one collection after another.
+  /** Up to this usage, the memory of responses does not count toward the levels that reject writes. */
+  countResponsesAbove: 0.95,
   exhaustedAbove: 0.85,
   /** Above this usage, which includes garbage, a collection must show how much is live. */
   collectAbove: 0.8,
@@ -19,6 +21,8 @@ export const thresholds = {
   minWatchShare: 0.05,
   /** Usage includes garbage, so the watch budget keeps this share more than seems to be free. */
   spareWatchShare: 0.02,
+  /** The response budget has this share, up to its own maximum. */
+  responseShare: 0.2,
 
   /**
    * Watches are shed before writes are rejected only above this multiple of their minimum. A burst

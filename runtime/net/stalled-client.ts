@@ -12,6 +12,9 @@ import { systemTimer } from '../time/timer.js';
  */
 export const defaultStallTimeoutMs = 60_000;
 
+/** How long the reset of a stream may take if the server needs the stream's memory. */
+export const evictionGraceMs = 1_000;
+
 /** An HTTP/2 stream, or an HTTP/1 or HTTP/2 response. */
 interface TimedWritable {
   readonly writableLength: number;

@@ -70,6 +70,10 @@ class RecordingCall implements Call {
     return this.#call.isOver;
   }
 
+  get hold(): Call['hold'] {
+    return this.#call.hold;
+  }
+
   get needsLeader(): boolean {
     return this.#call.needsLeader;
   }

@@ -1,17 +1,20 @@
 // The parts that unary and streaming gRPC calls share: their metadata, the checks before a handler
 // runs, which follow etcd's order, and the conversion of messages and errors.
+import type { ResponseBudget } from '../../runtime/memory/response-budget.js';
+import type { HoldOwner, ResponseHold } from '../../runtime/memory/response-hold.js';
 import { WireError } from '../../runtime/protobuf/wire-reader.js';
 import { StoreError } from '../errors.js';
 import type { Caller, MemberApi } from '../member-api.js';
 import { resolveCaller, anonymousCaller } from './caller-identity.js';
 import type { MethodType } from './codec.js';
-import { CallError, statusCode, type Call } from './handler-types.js';
+import { CallError, createHoldError, statusCode, type Call } from './handler-types.js';
 import type { RangeRequest } from './messages.js';
 import type { EtcdMetrics } from './metrics.js';
 
 export interface GrpcCallOptions {
   readonly node: MemberApi;
   readonly metrics: EtcdMetrics;
+  readonly responses: ResponseBudget;
   /** The maximum size of a gRPC message, which is the request limit plus 512 KiB. */
   readonly maxReceiveBytes: number;
   /** A stream is reset if the client reads nothing of a response for this long. */
@@ -34,15 +37,22 @@ export interface GrpcStatus {
 export const hardLimitFactor = 4;
 
 /** The caller is resolved on demand, and so is the signal, because most handlers need none. */
-export abstract class GrpcCall implements Call {
+export abstract class GrpcCall implements Call, HoldOwner {
   protected readonly options: GrpcCallOptions;
   #abort: AbortController | undefined;
+  #hold: ResponseHold | undefined;
 
   constructor(options: GrpcCallOptions) {
     this.options = options;
   }
 
   abstract readonly isOver: boolean;
+
+  abstract evict(): void;
+
+  createError(cause: 'timeout' | 'closed'): Error {
+    return createHoldError(cause);
+  }
 
   protected abstract getMetadata(key: string): string | undefined;
 
@@ -59,8 +69,15 @@ export abstract class GrpcCall implements Call {
     return this.#abort.signal;
   }
 
+  get hold(): ResponseHold {
+    this.#hold ??= this.options.responses.open(this);
+    if (this.isOver) this.#hold.close();
+    return this.#hold;
+  }
+
   /** A subclass calls this when `isOver` has become true. */
   protected abortSignal(): void {
+    this.#hold?.close();
     this.#abort?.abort();
   }
 

@@ -1,9 +1,10 @@
 // Serves the method handlers over gRPC. One grpc-js server takes the connections of all listeners
 // and serves the streaming calls. Unary calls bypass it (see unary-call.ts).
-import type { Http2Server, ServerHttp2Stream } from 'node:http2';
+import { constants, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
+import { evictionGraceMs, resetSlowStream } from '../../runtime/net/stalled-client.js';
 import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import { getCommonName } from './common-name.js';
@@ -67,11 +68,18 @@ class StreamingCall extends GrpcCall {
   }
 
   protected getCommonName(): string | undefined {
-    // Safe because these private fields exist in the pinned version of grpc-js. Its getAuthContext
-    // does not find the certificate behind an AuthorityRepairStream.
-    const { session } = (this.#raw as unknown as { call: { stream: ServerHttp2Stream } }).call
-      .stream;
+    // The getAuthContext of grpc-js does not find the certificate behind an AuthorityRepairStream.
+    const { session } = this.#stream;
     return session && getCommonName(session);
+  }
+
+  evict(): void {
+    resetSlowStream(this.#stream, constants.NGHTTP2_CANCEL, evictionGraceMs);
+  }
+
+  get #stream(): ServerHttp2Stream {
+    // Safe because these private fields exist in the pinned version of grpc-js.
+    return (this.#raw as unknown as { call: { stream: ServerHttp2Stream } }).call.stream;
   }
 }
 
@@ -214,14 +222,22 @@ export class GrpcServer {
     }
     let pendingLargeWrites = 0;
     const drained = (): void => {
-      if (pendingLargeWrites === 0 && !isEnded) incoming.drained?.();
+      if (pendingLargeWrites > 0) return;
+      call.hold.endWait();
+      if (!isEnded) incoming.drained?.();
     };
     const out: ResponseStream<unknown> = {
       send(message) {
         if (isEnded) return true;
         counts.sent++;
-        if (!Buffer.isBuffer(message) || message.length < largeMessageBytes)
-          return raw.write(message);
+        const bytes = Buffer.isBuffer(message) ? message.length : 0;
+        if (bytes < largeMessageBytes) {
+          if (raw.write(message)) return true;
+          call.hold.beginWait(raw.writableLength * bytes);
+          return false;
+        }
+        // grpc-js copies the message to add its prefix.
+        call.hold.beginWait(2 * bytes);
         pendingLargeWrites++;
         raw.write(message, () => {
           pendingLargeWrites--;

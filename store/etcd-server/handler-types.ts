@@ -1,5 +1,7 @@
 // The transport-independent interface between etcd method handlers and gRPC or the JSON gateway. A
 // handler throws a StoreError or a CallError, and the transport converts it to a status.
+import type { HoldOwner, ResponseHold } from '../../runtime/memory/response-hold.js';
+import { StoreError } from '../errors.js';
 import type { Caller } from '../member-api.js';
 import { methodType, type MethodType, type PartialMessage } from './codec.js';
 import type { Methods } from './messages.js';
@@ -32,6 +34,12 @@ export class CallError extends Error {
   }
 }
 
+export const cancelled = (): CallError => new CallError(statusCode.cancelled, 'context canceled');
+
+/** The error of a call that has left the queue of the response budget. */
+export const createHoldError: HoldOwner['createError'] = (cause) =>
+  cause === 'closed' ? cancelled() : new StoreError('too-many-requests');
+
 export interface Call {
   /** Resolves the caller. Rejects with StoreError `invalid-auth-token`. */
   caller(): Promise<Caller>;
@@ -41,6 +49,8 @@ export interface Call {
   readonly isOver: boolean;
   /** True if the call must fail when the member has no leader (the `hasleader` metadata). */
   readonly needsLeader: boolean;
+  /** The memory that the response holds. The transport closes it when the call is over. */
+  readonly hold: ResponseHold;
 }
 
 export interface ResponseStream<Response> {

@@ -55,7 +55,7 @@ export interface EtcdServerOptions extends Pick<
   readonly report?: (error: unknown) => void;
   /** The counters to update. By default, the server creates its own. */
   readonly metrics?: EtcdMetrics;
-  /** Its budget limits the watches. By default, they have no limit. */
+  /** Its budgets limit the watches and the responses. By default, watches have no limit. */
   readonly memory?: Memory;
 }
 
@@ -79,11 +79,12 @@ export function etcdServices(
   options: EtcdServerOptions,
   metrics: EtcdMetrics,
 ): readonly MethodHandler[] {
+  const { memory = new Memory() } = options;
   const watchOptions = {
     clock: options.clock ?? systemClock,
     random: options.random,
     metrics,
-    budget: (options.memory ?? new Memory()).watches,
+    budget: memory.watches,
     progressIntervalMs: Math.max(
       minProgressIntervalMs,
       options.watchProgressIntervalMs ?? 10 * 60_000,
@@ -91,7 +92,7 @@ export function etcdServices(
     maxRequestBytes: getMaxRequestBytes(options),
   };
   return [
-    ...kvService(node),
+    ...kvService(node, memory),
     ...watchService(node, watchOptions),
     ...leaseService(node),
     ...clusterService(node),
@@ -109,12 +110,14 @@ export async function startEtcdServer(
 ): Promise<EtcdServer> {
   const metrics = options.metrics ?? new EtcdMetrics();
   const clock = options.clock ?? systemClock;
-  const handlers = etcdServices(node, options, metrics);
+  const { memory = new Memory() } = options;
+  const handlers = etcdServices(node, { ...options, memory }, metrics);
   const { http = notFound } = options;
   const grpc = new GrpcServer(handlers, {
     node,
     clock,
     metrics,
+    responses: memory.responses,
     electionMs: options.electionMs ?? 1000,
     maxReceiveBytes: getMaxRequestBytes(options) + overheadBytes,
     maxStreams: options.maxConcurrentStreams ?? 2 ** 32 - 1,

@@ -18,14 +18,17 @@ import {
   type GrpcStatus,
 } from './grpc-call.js';
 import { parseServerTimeoutMs } from './grpc-deadline.js';
-import { CallError, statusCode, type MethodHandler } from './handler-types.js';
+import { cancelled, statusCode, type MethodHandler } from './handler-types.js';
 import { countHandled, type MethodCounts } from './metrics.js';
 import { schema } from './schema.js';
 import {
   abortOnStall,
   defaultStallTimeoutMs,
+  evictionGraceMs,
   resetSlowStream,
 } from '../../runtime/net/stalled-client.js';
+import { pieceBytes, splitIntoPieces, writeAndFlush } from '../../runtime/net/write-in-pieces.js';
+import { minChargedBytes } from '../../runtime/memory/response-hold.js';
 import { prefixBytes, UnaryRequest } from './unary-request.js';
 
 export type UnaryRoute = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
@@ -131,14 +134,21 @@ class UnaryCall extends GrpcCall {
 
   #startStallTimeout(): void {
     const stream = this.#stream;
-    const { slowReaderTimeoutMs } = this.options;
     const reset = (): void => {
-      // etcd's Go client repeats a canceled call, which must not happen to an applied write.
-      const isWrite = writePath.test(this.#handler.method.path);
-      const code = isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL;
-      resetSlowStream(stream, code, slowReaderTimeoutMs);
+      this.#reset(this.options.slowReaderTimeoutMs);
     };
     abortOnStall(stream, defaultStallTimeoutMs, reset, () => !stream.readableEnded);
+  }
+
+  evict(): void {
+    this.#reset(evictionGraceMs);
+  }
+
+  #reset(graceMs: number): void {
+    // etcd's Go client repeats a canceled call, which must not happen to an applied write.
+    const isWrite = writePath.test(this.#handler.method.path);
+    const code = isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL;
+    resetSlowStream(this.#stream, code, graceMs);
   }
 
   #startDeadline(): void {
@@ -163,7 +173,7 @@ class UnaryCall extends GrpcCall {
       let message = body.finish(this.getMetadata('grpc-encoding'));
       if (message instanceof Promise) {
         message = await message;
-        if (this.isOver) throw new CallError(statusCode.cancelled, 'context canceled');
+        if (this.isOver) throw cancelled();
       }
       this.#counts.received++;
       const request = decodeRequest(method, message, this.options);
@@ -181,10 +191,11 @@ class UnaryCall extends GrpcCall {
   #respond(message: Buffer): void {
     const stream = this.#stream;
     this.#cancelDeadline?.();
-    const body = Buffer.allocUnsafe(prefixBytes + message.length);
+    const isLarge = message.length > 2 * pieceBytes;
+    const body = Buffer.allocUnsafe(prefixBytes + (isLarge ? 0 : message.length));
     body[0] = 0; // Responses are not compressed.
     body.writeUInt32BE(message.length, 1);
-    body.set(message, prefixBytes);
+    if (!isLarge) body.set(message, prefixBytes);
     // Sending restarts the request's timer, so a new one is needed only for another duration.
     const { slowReaderTimeoutMs } = this.options;
     if (slowReaderTimeoutMs !== defaultStallTimeoutMs) stream.setTimeout(slowReaderTimeoutMs);
@@ -192,7 +203,21 @@ class UnaryCall extends GrpcCall {
     stream.on('wantTrailers', () => {
       stream.sendTrailers(okTrailers);
     });
-    stream.end(body);
+    if (message.length >= minChargedBytes)
+      this.hold.beginWait(Math.min(message.length, pieceBytes));
+    if (isLarge) void this.#sendInPieces(body, message);
+    else stream.end(body);
+  }
+
+  async #sendInPieces(prefix: Buffer, message: Buffer): Promise<void> {
+    const stream = this.#stream;
+    stream.write(prefix);
+    for (const piece of splitIntoPieces(message)) {
+      await writeAndFlush(stream, piece);
+      if (this.isOver) return;
+      this.hold.markProgress();
+    }
+    stream.end();
   }
 
   #finishWithError(error: unknown): void {

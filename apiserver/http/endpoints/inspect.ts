@@ -15,6 +15,8 @@ import {
   type WatchEvent,
   type WatchQuery,
 } from '../../../store/index.js';
+import { memoryOf, targetPageBytes } from '../../storage/page-limit.js';
+import { readPages } from '../../storage/read-pages.js';
 import { summarizeKeys } from '../../storage/key-summary.js';
 import { toApiError } from '../../storage/store-errors.js';
 import { isProtobuf, protobufToJson } from '../../storage/stored-protobuf.js';
@@ -130,12 +132,19 @@ async function listReply(
   prefix: Uint8Array,
 ): Promise<Reply> {
   const limit = Math.min(Number(context.query.get('limit')) || maxKeys, maxKeys);
-  const { revision, kvs, count } = await deps.store.range({
-    key: prefix,
-    end: prefixEnd(prefix),
-    limit,
+  const { hold } = context;
+  const query = { key: prefix, end: prefixEnd(prefix), limit: limit > 0 ? limit : maxKeys };
+  return hold.build(async () => {
+    const kvs: KeyValue[] = [];
+    let summary: object | undefined;
+    hold.resize(targetPageBytes);
+    for await (const page of readPages(deps.store, query)) {
+      summary ??= { revision: page.revision, count: page.count };
+      kvs.push(...page.kvs);
+      hold.resize(page.kvs.reduce((sum, kv) => sum + memoryOf(kv), hold.builtBytes));
+    }
+    return streamList(context, summary ?? {}, 'keys', kvs, (kv) => formatKeyValue(kv, deps));
   });
-  return streamList(context, { revision, count }, 'keys', kvs, (kv) => formatKeyValue(kv, deps));
 }
 
 interface HistoryEvent extends WatchEvent {
@@ -153,12 +162,20 @@ async function historyReply(
 ): Promise<Reply> {
   const { store } = deps;
   const { compactRevision, revision } = await store.status();
-  const events: HistoryEvent[] = [];
+  const { hold, signal } = context;
   const range = { after: compactRevision, until: revision };
-  for await (const batch of replayKey(store, key, range, context.signal)) {
-    for (const event of batch.events) events.push({ ...event, revision: batch.revision });
-    if (events.length >= maxKeys) break;
-  }
+  const events = await hold.build(async () => {
+    const found: HistoryEvent[] = [];
+    hold.resize(targetPageBytes);
+    for await (const batch of replayKey(store, key, range, signal)) {
+      for (const event of batch.events) {
+        found.push({ ...event, revision: batch.revision });
+        hold.resize(hold.builtBytes + memoryOf(event.kv));
+      }
+      if (found.length >= maxKeys) break;
+    }
+    return found;
+  });
   const fields = { key: decodeUtf8(key), revision, compactRevision };
   return streamList(context, fields, 'events', events, (event) => formatHistoryEvent(event, deps));
 }

@@ -24,6 +24,9 @@ export interface ObjectHistoryDeps {
   readonly timeline: Timeline;
 }
 
+/** The queue of the store's watch, and the copies of one large object while it is formatted. */
+const historyBytes = 4 * 2 ** 20;
+
 interface ObjectLocation {
   readonly resource: Resource;
   readonly key: string;
@@ -45,6 +48,7 @@ export async function objectHistoryReply(
   });
   const { deps } = historyDeps;
   const location = locateObject(deps, info);
+  await context.hold.reserve(historyBytes);
   const { revision, compactRevision } = await mapStoreErrors(deps.store.status());
   const oldestRevision = Math.max(1, compactRevision);
   const { kvs } = await mapStoreErrors(

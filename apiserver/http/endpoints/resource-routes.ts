@@ -14,7 +14,12 @@ import { recordReply } from '../audit/reply.js';
 import { contentTypeOf, receiveBody } from '../request-body.js';
 import type { RequestContext, Reply } from '../request-context.js';
 import { Negotiator } from '../response/negotiate.js';
-import { convertResponse, render, type RenderDeps } from '../response/render.js';
+import {
+  convertResponse,
+  render,
+  reserveEncodingMemory,
+  type RenderDeps,
+} from '../response/render.js';
 import { isLongRunning, type ResourceInfo } from '../filters/request-info.js';
 import { warningHeader } from '../response/util.js';
 
@@ -88,6 +93,9 @@ export class ResourceRoutes {
       await cache.beforeResponse({ connection: context.request.socket, namespace, name });
       await setImmediate();
     }
+    // A write has been applied by now, so it must not wait or be refused.
+    const reserving = takesBody ? undefined : reserveEncodingMemory(context, reply, media);
+    if (reserving !== undefined) await reserving;
     const subresource = info.subresource === '' ? undefined : info.subresource;
     const { objectClock } = this.#deps;
     const target = { resource, subresource, media, objectClock };
@@ -239,6 +247,10 @@ class HttpRestRequest implements RestRequest {
 
   get isAborted(): boolean {
     return this.#context.isAborted;
+  }
+
+  get hold(): RestRequest['hold'] {
+    return this.#context.hold;
   }
 
   get annotate(): RestRequest['annotate'] {

@@ -125,6 +125,7 @@ async function sendSnapshot(context: RequestContext, member: MemberApi): Promise
     const header = warningHeader(staleSnapshotWarning(errorMessage(error)), context.warnings);
     if (header !== undefined) context.warnings.push(header);
   });
+  await context.hold.reserveSnapshot();
   const snapshot = await member.maintenance.snapshot().catch((cause: unknown) => {
     throw new ApiError(500, 'InternalError', errorMessage(cause), { cause });
   });

@@ -123,11 +123,15 @@ export const transformedListParts = (
   }),
 });
 
-export const listParts = (layout: ListLayout, page: ListPage): ListParts =>
-  transformedListParts(layout, page, (builder, bytes) => {
+export const writeWholeItem =
+  ({ itemStart }: ListLayout) =>
+  (builder: ChunkBuilder, bytes: Uint8Array): void => {
     builder.text('{');
-    builder.bytes(bytes.subarray(layout.itemStart + 1));
-  });
+    builder.bytes(bytes.subarray(itemStart + 1));
+  };
+
+export const listParts = (layout: ListLayout, page: ListPage): ListParts =>
+  transformedListParts(layout, page, writeWholeItem(layout));
 
 export function* writeItems(
   entries: readonly ListedEntry[],
@@ -228,20 +232,27 @@ function* joinItems(
   let chunk = Buffer.allocUnsafe(Math.min(length, chunkBytes));
   chunk.set(prefix);
   let used = prefix.length;
+  const takeChunk = (): Uint8Array => {
+    const taken = chunk.subarray(0, used);
+    // Touching 35 MB of fresh memory costs more than copying into it.
+    if (!reuseBuffer) chunk = Buffer.allocUnsafe(chunkBytes);
+    used = 0;
+    return taken;
+  };
   for (const [index, bytes] of items.entries()) {
     // A view takes 100 bytes of heap, so those of a long list must not all exist at once.
     const item = bytes.subarray(itemStart);
-    if (used + item.length + 1 > chunkBytes) {
-      yield chunk.subarray(0, used);
-      const needed = Math.max(chunkBytes, item.length + 1);
-      // Touching 35 MB of fresh memory costs more than copying into it.
-      if (!reuseBuffer || needed > chunk.length) chunk = Buffer.allocUnsafe(needed);
-      used = 0;
-    }
+    // A large item is sent from the cache, so that no client holds a copy of it.
+    const isLarge = item.length >= chunkBytes;
+    const copied = isLarge ? item.subarray(0, 1) : item;
+    if (used + copied.length + 1 > chunkBytes) yield takeChunk();
     if (index > 0) chunk[used++] = comma;
-    chunk.set(item, used);
+    chunk.set(copied, used);
     chunk[used] = openBrace; // Replaces the leading comma of a trimmed item.
-    used += item.length;
+    used += copied.length;
+    if (!isLarge) continue;
+    yield takeChunk();
+    yield item.subarray(1);
   }
   yield chunk.subarray(0, used);
   yield suffix;

@@ -32,8 +32,10 @@ import {
   maxSingleWriteBytes,
   transformedListChunks,
   transformedListParts,
+  writeWholeItem,
   type ListParts,
 } from './list-body.js';
+import { estimateEncodingBytes } from './encoding-memory.js';
 import { ChunkBuilder } from './chunk-builder.js';
 import type { MediaChoice } from './negotiate.js';
 import { partialMetadata, writePartialMetadata } from './partial-metadata.js';
@@ -81,12 +83,28 @@ const watchMediaTypes = ['application/json', protobufMediaType].map(
 /** Longer lists that need conversion are generated as the client reads them. */
 const maxBufferedItems = 100;
 const maxBufferedBytes = 1024 * 1024;
+/** The response is at least as large as its objects if it shows them whole. */
+const maxBufferedWholeBytes = 128 * 1024;
 
 const sizeOf = ({ entries }: ListPage): number =>
   entries.reduce((total, { bytes }) => total + bytes.length, 0);
 
 /** Objects up to this size get a trailing newline, which may take a copy. Larger ones do not. */
 const maxCopiedBytes = 64 * 1024;
+
+/** Call it before `render` for a read. Returns undefined unless the response must wait for memory. */
+export function reserveEncodingMemory(
+  context: RequestContext,
+  reply: RestReply,
+  media: MediaChoice,
+): Promise<void> | undefined {
+  const isAsCached = media.as === undefined && isCompactJson(context, media);
+  const bytes = estimateEncodingBytes(reply, !isAsCached && hasWholeObjects(context, media));
+  return bytes === 0 ? undefined : context.hold.reserve(bytes);
+}
+
+const hasWholeObjects = (context: RequestContext, media: MediaChoice): boolean =>
+  media.as === undefined || context.query.get('includeObject') === 'Object';
 
 export function render(
   context: RequestContext,
@@ -109,9 +127,7 @@ export function render(
     case 'object':
       return scheduleObjectReply(context, reply.code, reply.entry.bytes, target);
     case 'list': {
-      const hasWholeObjects =
-        target.media.as === undefined || context.query.get('includeObject') === 'Object';
-      const page = hasWholeObjects ? reply.page : toSparsePage(reply.page);
+      const page = hasWholeObjects(context, target.media) ? reply.page : toSparsePage(reply.page);
       const serializing = serializeEntries(page, context.clock);
       return andThen(serializing, () => scheduleListReply(context, page, target));
     }
@@ -191,15 +207,15 @@ function listReply(context: RequestContext, page: ListPage, target: RenderTarget
   const { media, resource } = target;
   if (media.as === undefined) {
     const layout = getListLayout(resource);
-    const body = listBody(layout, page);
     if (isCompactJson(context, media)) {
+      const body = listBody(layout, page);
       const base = { code: 200, contentType: 'application/json' };
       return body.length > maxSingleWriteBytes
         ? { type: 'chunks', ...base, ...body }
         : { type: 'bytes', ...base, body: Buffer.concat([...body.chunks]) };
     }
     return formatList(context, page, target, {
-      toChunks: () => body.chunks,
+      toChunks: (builder) => transformedListChunks(layout, page, writeWholeItem(layout), builder),
       toParts: () => listParts(layout, page),
     });
   }
@@ -239,7 +255,8 @@ function formatList(
   { toChunks, toParts }: ListSource,
 ): Reply {
   const json = toChunks(new ChunkBuilder());
-  const isLong = page.entries.length > maxBufferedItems || sizeOf(page) > maxBufferedBytes;
+  const maxBytes = hasWholeObjects(context, media) ? maxBufferedWholeBytes : maxBufferedBytes;
+  const isLong = page.entries.length > maxBufferedItems || sizeOf(page) > maxBytes;
   if (!isLong) return formatReply(context, 200, Buffer.concat([...json]), media);
   if (media.format === 'yaml')
     return {

@@ -34,6 +34,9 @@ export async function waitForDrain(response: Writable): Promise<void> {
   });
 }
 
+/** Written bytes exist twice until the client has read them, because TLS encrypts a copy. */
+export const unreadBytesOf = (response: Writable): number => 2 * response.writableLength;
+
 // Plain-text responses in the format of Go's http.Error and the healthz handlers.
 
 export const textReply = (code: number, text: string): Reply => ({

@@ -52,6 +52,7 @@ class ResponseSink implements WatchSink, OpenWatch {
   readonly id: string;
   readonly connection: object;
   readonly #budget: WatchBudget;
+  readonly #context: RequestContext;
   readonly #output: Output;
   readonly #options: WatchStreamOptions;
   readonly #cancelTimeout: Stop;
@@ -69,6 +70,7 @@ class ResponseSink implements WatchSink, OpenWatch {
     this.connection = socket;
     this.hasHttp2Stream = 'alpnProtocol' in socket && socket.alpnProtocol === 'h2';
     this.#budget = context.memory.watches;
+    this.#context = context;
     this.#output = output;
     this.#options = options;
     this.#cancelTimeout = context.clock.after(options.watch.timeoutMs, () => {
@@ -116,6 +118,11 @@ class ResponseSink implements WatchSink, OpenWatch {
       this.#isFirst = false;
     }
     return hasCapacity;
+  }
+
+  reserve(bytes: number): Promise<void> | undefined {
+    // The wait fails only if the response has ended, which stops the watch.
+    return this.#context.hold.reserveForStream(bytes)?.catch(() => undefined);
   }
 
   async drained(): Promise<void> {

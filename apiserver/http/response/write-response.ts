@@ -3,9 +3,15 @@
 import { Readable } from 'node:stream';
 import { yieldBeforeRead } from '../../../runtime/scheduler/yield.js';
 import type { RequestContext, Headers, Reply } from '../request-context.js';
+import { minChargedBytes } from '../../../runtime/memory/response-hold.js';
+import {
+  pieceBytes,
+  splitIntoPieces,
+  writeAndFlush,
+} from '../../../runtime/net/write-in-pieces.js';
 import type { HttpResponse } from '../transport/types.js';
 import { StreamOutput, type OutputLimits } from './stream-output.js';
-import { acceptsGzip, waitForDrain } from './util.js';
+import { acceptsGzip, unreadBytesOf, waitForDrain } from './util.js';
 
 /**
  * Node.js discards an unread request body until the request timeout, so that the client can finish
@@ -17,14 +23,11 @@ const maxDiscardedBytes = 64 * 1024 * 1024;
 /** Below this size compression costs more than it saves (apiserver's APIResponseCompression). */
 const minCompressedBytes = 128 * 1024;
 
-/** Bounds the memory held for a stalled client, because TLS encrypts a copy for each connection. */
-const pieceBytes = 128 * 1024;
 const maxSingleWriteBytes = 2 * pieceBytes;
-
-function* splitBody(body: Uint8Array): Generator<Uint8Array> {
-  for (let offset = 0; offset < body.length; offset += pieceBytes)
-    yield body.subarray(offset, offset + pieceBytes);
-}
+/** The state of zlib, and the buffers of the streams around it. */
+const compressorBytes = 512 * 1024;
+/** The buffers of the connection to a backend. */
+const backendBytes = 256 * 1024;
 
 export async function writeReply(
   context: RequestContext,
@@ -44,8 +47,7 @@ export async function writeReply(
       }
       allowsBody = writeHead(context, reply.code, bodyHeaders(reply));
       if (!allowsBody) return;
-      if (reply.body.length > maxSingleWriteBytes)
-        return writeChunks(context, splitBody(reply.body));
+      if (reply.body.length > maxSingleWriteBytes) return writeChunks(context, [reply.body]);
       endResponse(context, reply.body);
       return;
     case 'chunks':
@@ -85,7 +87,10 @@ async function relay(
       // The listener ends open streams when it closes.
       if (response.destroyed || response.writableEnded) return;
       context.responseBytes += chunk.length;
-      if (!response.write(chunk)) await waitForDrain(response);
+      if (response.write(chunk)) continue;
+      context.hold.beginWait(unreadBytesOf(response) + backendBytes);
+      await waitForDrain(response);
+      context.hold.endWait();
     }
     if (!response.writableEnded) response.end();
   } catch {
@@ -146,31 +151,24 @@ function bodyHeaders({ code, contentType, body, headers }: Reply & { type: 'byte
 const declaredBytes = ({ request }: RequestContext): number =>
   Number(request.headers['content-length'] ?? 0);
 
+/** `encoderBytes` is the memory that generates the chunks. */
 async function writeChunks(
   context: RequestContext,
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  encoderBytes = 0,
 ): Promise<void> {
   const { response } = context;
   for await (const chunk of chunks) {
     if (response.destroyed) return;
     context.responseBytes += chunk.length;
+    context.memory.onCopy?.(chunk.length);
+    if (chunk.length > maxSingleWriteBytes) await writeLargeChunk(context, chunk);
     // Yield even without backpressure, because a short chunk may have been slow to generate.
-    if (chunk.length === 0 || response.write(chunk)) await yieldBeforeRead();
-    else await waitForClient(context, waitForDrain(response));
+    else if (chunk.length === 0 || response.write(chunk)) await yieldBeforeRead();
+    else await waitForClient(context, waitForDrain(response), encoderBytes);
   }
   endResponse(context);
 }
-
-/** Resolves once the OS has the bytes or the connection is closed. */
-const writeAndFlush = (response: HttpResponse, chunk: Uint8Array): Promise<void> =>
-  new Promise((resolve) => {
-    const done = (): void => {
-      response.off('close', done);
-      resolve();
-    };
-    response.once('close', done);
-    response.write(chunk, done);
-  });
 
 /** Writes chunks that share a buffer. */
 async function writeReusedChunks(
@@ -181,25 +179,45 @@ async function writeReusedChunks(
   for (const chunk of chunks) {
     if (response.destroyed) return;
     context.responseBytes += chunk.length;
-    if (chunk.length > 0) await waitForClient(context, writeAndFlush(response, chunk));
+    if (chunk.length > maxSingleWriteBytes) await writeLargeChunk(context, chunk);
+    else if (chunk.length > 0) await waitForClient(context, writeAndFlush(response, chunk));
     // Yield, so that hundreds of lists do not all build and encrypt a chunk in one iteration.
     await yieldBeforeRead();
   }
   endResponse(context);
 }
 
+/** Other responses may send the same chunk, such as a cached object or an OpenAPI document. */
+async function writeLargeChunk(context: RequestContext, chunk: Uint8Array): Promise<void> {
+  const { response, hold } = context;
+  for (const piece of splitIntoPieces(chunk)) {
+    if (response.destroyed) return;
+    hold.retainShared(chunk);
+    await waitForClient(context, writeAndFlush(response, piece));
+  }
+}
+
 /**
- * Waits for the client to accept a chunk. Meanwhile APF may evict the request to free its seats.
+ * Waits for the client to accept a chunk. Meanwhile APF may evict the request to free its seats, and
+ * the response budget to free its memory.
  */
-async function waitForClient(context: RequestContext, accepted: Promise<void>): Promise<void> {
+async function waitForClient(
+  context: RequestContext,
+  accepted: Promise<void>,
+  encoderBytes = 0,
+): Promise<void> {
   const onDone = context.beginClientWait?.(evictionCallback(context));
+  context.hold.beginWait(unreadBytesOf(context.response) + encoderBytes);
   await accepted;
+  context.hold.endWait();
   onDone?.();
 }
 
 function endResponse(context: RequestContext, lastChunk?: Uint8Array): void {
+  const { response } = context;
   context.responseBytes += lastChunk?.length ?? 0;
-  context.response.end(lastChunk);
+  response.end(lastChunk);
+  if (context.responseBytes >= minChargedBytes) context.hold.beginWait(unreadBytesOf(response));
   const onDone = context.beginClientWait?.(evictionCallback(context));
   if (onDone !== undefined) context.onFinish(onDone);
 }
@@ -245,5 +263,5 @@ async function writeCompressed(
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
   // Keep the response out of the pipeline, which would destroy it while Node.js reports the abort.
   // An HTTP/2 stream is then never reset, and Node.js sends empty frames for it forever.
-  await pipeline(source, gzip, (zipped) => writeChunks(context, zipped));
+  await pipeline(source, gzip, (zipped) => writeChunks(context, zipped, compressorBytes));
 }

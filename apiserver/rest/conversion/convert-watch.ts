@@ -58,6 +58,10 @@ export class ConvertingSink implements WatchSink {
     return false;
   }
 
+  reserve(bytes: number): Promise<void> | undefined {
+    return this.#sink.reserve?.(bytes);
+  }
+
   async drained(): Promise<void> {
     if (this.#sent === undefined) await this.#sink.drained?.();
     else await this.#sent;

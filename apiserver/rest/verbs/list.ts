@@ -22,6 +22,7 @@ export async function list(deps: RestDeps, request: RestRequest): Promise<RestRe
     version,
     limit: Math.max(limit, 0),
     continueToken,
+    hold: request.hold,
     onUnreadable: ({ message }) => {
       request.warn(`the list is incomplete: ${message}`);
     },

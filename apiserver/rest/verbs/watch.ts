@@ -30,12 +30,14 @@ export async function watch(deps: RestDeps, request: RestRequest): Promise<RestR
       ? Math.round(deps.minWatchTimeoutMs * (1 + deps.random()))
       : timeoutSeconds * 1000;
   const { isEmpty, ...filter } = selection;
-  const { start } = await deps.storage.for(resource).watch(startingPoint(parameters), {
+  const options = {
     ...filter,
     ...(isEmpty ? { selects: () => false } : {}),
     bookmarks: allowWatchBookmarks,
     timeoutMs,
-  });
+  };
+  const from = startingPoint(parameters);
+  const { start } = await deps.storage.for(resource).watch(from, options, request);
   return { type: 'watch', timeoutMs, start };
 }
 

@@ -30,7 +30,7 @@
 // eviction. `#cursor` is a revision, from which the store can replay. It also has a path, because
 // one transaction can change several objects and the sink can fill up between them.
 import { ApiError, internalError } from '../../apimachinery/api-error.js';
-import type { SharedReplay } from '../shared-replay.js';
+import type { Page, SharedReplay } from '../shared-replay.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { Equality } from './attribute.js';
 import type { BookmarkSchedule } from './bookmark-schedule.js';
@@ -82,8 +82,10 @@ export interface CacheWatcherSource {
 
 /** While a watcher catches up, it sends events in batches of about this size. */
 const maxBatchBytes = 64 * 1024;
-/** A queued watcher processes changes of about this size at once, in `Change.readBytes`. */
-const maxPostponedReadBytes = 1024 * 1024;
+/** A queued or replaying watcher processes changes of about this size at once, in `Change.readBytes`. */
+const maxBatchReadBytes = 1024 * 1024;
+/** A larger change needs a reservation, unless it is in the history, which all watchers share. */
+const maxUnreservedBytes = 256 * 1024;
 const bookmarkIntervalSeconds = 60;
 const lastBookmarkBeforeMs = 2_000;
 
@@ -153,7 +155,8 @@ export class CacheWatcher {
     this.#position = this.#history.end;
     this.#scheduleBookmarks();
     this.#run(async () => {
-      await this.#sendChanges(state, endBookmark ? [this.#cache.bookmark(revision, true)] : []);
+      const last = endBookmark ? [this.#cache.bookmark(revision, true)] : [];
+      await this.#sendChanges(state, 'own', last);
       await this.#catchUp();
     });
   }
@@ -205,7 +208,7 @@ export class CacheWatcher {
         const event = this.#eventFor(change);
         if (event !== undefined) events.push(event);
         readBytes += change.readBytes;
-        if (readBytes >= maxPostponedReadBytes) break;
+        if (readBytes >= maxBatchReadBytes) break;
       }
       if (events.length > 0 && !this.#sink.send(events)) this.#catchUpOnceDrained();
       else if (this.#position === history.end) this.#onCaughtUp();
@@ -322,7 +325,7 @@ export class CacheWatcher {
   async #catchUp(): Promise<void> {
     const history = this.#history;
     while (!this.isStopped) {
-      await this.#sendChanges(this.#unprocessed(history));
+      await this.#sendChanges(this.#unprocessed(history), 'shared');
       if (this.#position < history.first) await this.#replay(history);
       else if (this.#position === history.end) {
         this.#onCaughtUp();
@@ -342,15 +345,28 @@ export class CacheWatcher {
     }
   }
 
-  /** Replays one page of evicted changes from the store. */
+  /**
+   * Replays up to one page of evicted changes from the store. A watcher that waits must not keep its
+   * page alive, so only synchronous code reads it. If it is collected, the next call reads it again.
+   */
   async #replay(history: EventHistory): Promise<void> {
     const { revision, path } = this.#cursor;
     const after = path === undefined ? revision : revision - 1;
     if (this.#isStopped) return;
     this.#aborter ??= new AbortController();
     try {
-      const { changes, end } = await this.#cache.replay.readAfter(after, this.#aborter.signal);
-      await this.#sendChanges(changesAfter(this.#cursor, changes));
+      const replay = await this.#cache.replay
+        .readAfter(after, this.#aborter.signal)
+        .then((page) => startReplay(page, this.#cursor));
+      for (
+        let step = this.#replayBatch(replay);
+        step !== 'done';
+        step = this.#replayBatch(replay)
+      ) {
+        if (step === 'page-lost') return;
+        await step;
+      }
+      const { end } = replay;
       if (end <= after) return;
       this.#cursor = { revision: end };
       if (end >= history.startRevision) this.#position = history.positionAfter(end);
@@ -361,9 +377,48 @@ export class CacheWatcher {
     }
   }
 
+  /** Sends the next changes of a page. Returns a promise that the next batch must wait for. */
+  #replayBatch(replay: Replay): Promise<void> | 'done' | 'page-lost' {
+    if (this.isStopped || replay.index === replay.count) return 'done';
+    const changes = replay.page.deref()?.changes;
+    if (changes === undefined) return 'page-lost';
+    const events: WatchFrameEvent[] = [];
+    let readBytes = 0;
+    let sentBytes = 0;
+    let reserving: Promise<void> | undefined;
+    for (let change = changes[replay.index]; change; change = changes[replay.index]) {
+      const event = this.#eventFor(change);
+      reserving = event && this.#reserve(change);
+      if (reserving !== undefined) break;
+      if (event !== undefined) events.push(event);
+      replay.index += 1;
+      this.#cursor = { revision: change.revision, path: change.path };
+      readBytes += change.readBytes;
+      sentBytes += event === undefined ? 0 : sparseBytesOf(event.object).length;
+      if (sentBytes >= maxBatchBytes || readBytes >= maxBatchReadBytes) break;
+    }
+    const isFull = events.length > 0 && !this.#sink.send(events);
+    return this.#waitAfterBatch(readBytes, isFull, reserving);
+  }
+
+  async #waitAfterBatch(
+    readBytes: number,
+    isFull: boolean,
+    reserving: Promise<void> | undefined,
+  ): Promise<void> {
+    if (isFull) await this.#drained();
+    await reserving;
+    await yieldBeforeItem(readBytes);
+  }
+
+  #reserve({ sizeBytes }: Change): Promise<void> | undefined {
+    return sizeBytes > maxUnreservedBytes ? this.#sink.reserve?.(sizeBytes) : undefined;
+  }
+
   /** Sends the changes and then `last`, respecting backpressure and the work budget. */
   async #sendChanges(
     changes: Iterable<Change>,
+    ownership: 'own' | 'shared',
     last: readonly WatchFrameEvent[] = [],
   ): Promise<void> {
     let events: WatchFrameEvent[] = [];
@@ -374,6 +429,8 @@ export class CacheWatcher {
       if (this.isStopped) return;
       const event = this.#eventFor(change);
       if (event === undefined) continue;
+      const reserving = ownership === 'own' ? this.#reserve(change) : undefined;
+      if (reserving) await reserving;
       events.push(event);
       bytes += sparseBytesOf(event.object).length;
       if (bytes < maxBatchBytes) continue;
@@ -428,12 +485,22 @@ function isInScope(path: string, { namespace, name }: WatchFilter, isNamespaced:
   return name === undefined ? path.startsWith(`${namespace}/`) : path === `${namespace}/${name}`;
 }
 
+/** A watcher's place in a page. */
+interface Replay {
+  readonly page: WeakRef<Page>;
+  readonly end: number;
+  readonly count: number;
+  /** The index of the next change. */
+  index: number;
+}
+
 /** The cursor can be in the middle of a revision, whose earlier changes were already sent. */
-function changesAfter({ revision, path }: WatchCursor, changes: readonly Change[]): Change[] {
+function startReplay(page: Page, { revision, path }: WatchCursor): Replay {
+  const { changes, end } = page;
   const lastSent = changes.findLastIndex(
     (change) =>
       change.revision < revision ||
       (change.revision === revision && (path === undefined || change.path === path)),
   );
-  return changes.slice(lastSent + 1);
+  return { page: new WeakRef(page), end, count: changes.length, index: lastSent + 1 };
 }

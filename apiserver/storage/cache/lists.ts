@@ -9,6 +9,8 @@ import type { WatchCache } from './watch-cache.js';
 import type { ReadVersion } from './read-version.js';
 import { toApiError } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../keys.js';
+import { firstPageLimit, memoryOf, nextPageLimit, targetPageBytes } from '../page-limit.js';
+import type { ResponseHold } from '../../../runtime/memory/response-hold.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { ListPage } from './watch-cache-types.js';
 import type { WatchFilter } from './cache-watcher.js';
@@ -22,6 +24,8 @@ export interface ListQuery extends WatchFilter {
   readonly limit: number;
   /** '' when there is none. */
   readonly continueToken: string;
+  /** Is charged for the objects that come from the store. The list may then wait, or get 429. */
+  readonly hold?: ResponseHold | undefined;
   /** If set, a list of a backup or a past revision reports and omits objects it cannot decode. */
   readonly onUnreadable?: (error: UnreadableValue) => void;
 }
@@ -35,8 +39,6 @@ const listExpired = 'The resourceVersion for the provided list is too old.';
 
 /** Each unreadable object is reported in a Warning header, and clients limit header size. */
 const maxReported = 10;
-const minStorePageSize = 500;
-const maxStorePageSize = 10_000;
 
 export async function listPage(cache: WatchCache, query: ListQuery): Promise<ListPage> {
   const prefix = prefixOf(cache, query);
@@ -65,8 +67,8 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
 /** Reads the initial state for a watch of a historical revision, whose cache is empty. */
 export async function historicalState(
   cache: WatchCache,
-  filter: WatchFilter,
-): Promise<readonly StoredEntry[]> {
+  filter: WatchFilter & Pick<ListQuery, 'hold'>,
+): Promise<StoredEntry[]> {
   const prefix = prefixOf(cache, filter);
   const { revision } = cache;
   const query = {
@@ -76,7 +78,17 @@ export async function historicalState(
     continueToken: '',
   } as const;
   const position = { prefix, startKey: prefix, revision, isContinued: false };
-  return (await fromStore(cache, query, position)).entries;
+  return [...(await fromStore(cache, query, position)).entries];
+}
+
+/** Yields the entries and then frees them, because their watch can stay open for long. */
+export function* releaseWhenSent(
+  entries: StoredEntry[],
+  hold: ResponseHold | undefined,
+): Generator<StoredEntry> {
+  yield* entries;
+  entries.length = 0;
+  hold?.resize(0);
 }
 
 const prefixOf = (cache: WatchCache, { namespace }: WatchFilter): string =>
@@ -171,13 +183,18 @@ interface Position {
   readonly isContinued: boolean;
 }
 
-async function fromStore(
+function fromStore(cache: WatchCache, query: ListQuery, position: Position): Promise<StoredPage> {
+  const read = (): Promise<StoredPage> => readFromStore(cache, query, position);
+  return query.hold?.build(read) ?? read();
+}
+
+async function readFromStore(
   cache: WatchCache,
   query: ListQuery,
   { prefix, startKey, revision, isContinued }: Position,
 ): Promise<StoredPage> {
   const page: StoredEntry[] = [];
-  const { name, selects: matches } = query;
+  const { name, hold, selects: matches } = query;
   const onUnreadable = cache.store.isHistorical && query.onUnreadable;
   const unreadable: UnreadableValue[] = [];
   const reportUnreadable = (): void => {
@@ -192,17 +209,15 @@ async function fromStore(
   const maxItems = query.limit === 0 ? Infinity : query.limit;
   let at = revision;
   let from = encodeKey(only !== undefined && startKey < only ? only : startKey);
-  // A selector can reject any number of objects, so the store is read in pages of growing size.
-  let size = matches === undefined && query.limit > 0 ? query.limit : minStorePageSize;
+  let size = firstPageLimit;
+  // The size of the page's objects, without those that it shares with the cache.
+  let ownBytes = 0;
   for (;;) {
-    const result = await readPage(cache, {
-      prefix,
-      from,
-      end,
-      limit: size,
-      revision: at,
-      isContinued,
-    });
+    hold?.resize(ownBytes + targetPageBytes);
+    // A selector can reject any number of objects.
+    const limit = matches === undefined ? Math.min(size, maxItems - page.length) : size;
+    const range = { from, end, limit, revision: at };
+    const result = await readPage(cache, { prefix, startKey, isContinued, ...range });
     if (at === 0) at = result.revision;
     let lastKey = prefix;
     let taken = 0;
@@ -210,18 +225,23 @@ async function fromStore(
       if (page.length >= maxItems) break;
       lastKey = decodeKey(kv.key);
       taken += 1;
-      const entry = cache.entry(lastKey, kv.modRevision, kv.value);
+      const cached = cache.at(lastKey.slice(cache.kind.prefix.length));
+      const isCached = cached?.revision === kv.modRevision;
+      const entry = isCached ? cached : cache.entry(lastKey, kv.modRevision, kv.value);
+      cache.memory.onCopy?.(kv.value.length);
       const admitted = (matches ?? onUnreadable) && yieldBeforeItem(entry.sizeBytes);
       if (admitted) await admitted;
       try {
         if (matches !== undefined && !matches(entry)) continue;
         // Reading the bytes decodes the value.
         if (onUnreadable === undefined || entry.bytes.length > 0) page.push(entry);
+        if (!isCached) ownBytes += memoryOf(kv);
       } catch (error) {
         if (onUnreadable === undefined || !(error instanceof UnreadableValue)) throw error;
         if (unreadable.length < maxReported) unreadable.push(error);
       }
     }
+    hold?.resize(ownBytes);
     const remaining = result.count - taken;
     if (page.length >= maxItems && remaining > 0) {
       reportUnreadable();
@@ -232,12 +252,14 @@ async function fromStore(
       return { revision: at, entries: page };
     }
     from = encodeKey(`${lastKey}\0`);
-    size = Math.min(size * 2, maxStorePageSize);
+    size = nextPageLimit(result.kvs);
   }
 }
 
 interface StorePage {
   readonly prefix: string;
+  /** The first key of the list's page, which can take several reads. */
+  readonly startKey: string;
   readonly from: Uint8Array;
   readonly end: Uint8Array;
   readonly limit: number;
@@ -246,7 +268,7 @@ interface StorePage {
 }
 
 async function readPage(cache: WatchCache, page: StorePage): Promise<RangeResult> {
-  const { prefix, from, end, limit, revision, isContinued } = page;
+  const { prefix, startKey, from, end, limit, revision, isContinued } = page;
   try {
     return await cache.store.range({
       key: from,
@@ -257,7 +279,7 @@ async function readPage(cache: WatchCache, page: StorePage): Promise<RangeResult
   } catch (error) {
     if (error instanceof StoreError && error.code === 'compacted') {
       if (!isContinued) throw gone(listExpired);
-      throw expiredToken(encodeContinue(prefix, decodeKey(from), -1));
+      throw expiredToken(encodeContinue(prefix, startKey, -1));
     }
     if (error instanceof StoreError && error.code === 'future-revision') {
       throw cache.tooLarge(revision);

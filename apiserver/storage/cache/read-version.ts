@@ -13,7 +13,7 @@ export type WatchStart =
       readonly version: ReadVersion;
       readonly endBookmark: boolean;
       /** The initial state, if the cache does not hold it (see `historicalState` in lists.ts). */
-      readonly entries?: readonly StoredEntry[];
+      readonly entries?: Iterable<StoredEntry>;
     }
   | { readonly type: 'now' }
   | { readonly type: 'after'; readonly revision: number };

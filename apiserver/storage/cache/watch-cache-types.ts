@@ -23,6 +23,8 @@ export interface ListedEntry extends Pick<CacheEntry, 'bytes'> {
    * `bytes` can replace it.
    */
   readonly sparseBytes?: Uint8Array;
+  /** About the length of `bytes`, which it does not compute. */
+  readonly sizeBytes?: number;
   /** @throws UnreadableValue if any part of the stored value is invalid. */
   parse?(): unknown;
 }
@@ -76,6 +78,11 @@ export interface WatchSink {
    * ends.
    */
   send(events: readonly WatchFrameEvent[]): boolean;
+  /**
+   * Reserves memory for a large event that no other watcher shares. If it returns a promise, the
+   * event must wait for that. The promise never rejects.
+   */
+  reserve?(bytes: number): Promise<void> | undefined;
   /** Resolves when the sink can accept more events or the client has disconnected. */
   drained?(): Promise<void>;
   /** Called when the server ends the watch. The HTTP layer handles timeouts itself. */

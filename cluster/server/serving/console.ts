@@ -162,6 +162,7 @@ export async function openConsole({
   const consoleServer = await ConsoleServer.listen({
     ...options,
     ...context,
+    responses: context.memory.responses,
     store: deps.store,
     users: {
       authorizer: access.authorizer,

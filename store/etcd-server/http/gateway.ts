@@ -4,10 +4,16 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, Http2ServerResponse } from 'node:http2';
 import type { Caller, MemberApi } from '../../member-api.js';
-import { statusCode, type Call, type MethodHandler } from '../handler-types.js';
+import { createHoldError, statusCode, type Call, type MethodHandler } from '../handler-types.js';
 import { resolveCaller } from '../caller-identity.js';
 import { checkCall } from '../grpc-call.js';
-import { abortOnStall, resetSlowStream } from '../../../runtime/net/stalled-client.js';
+import type { ResponseBudget } from '../../../runtime/memory/response-budget.js';
+import { minChargedBytes, type ResponseHold } from '../../../runtime/memory/response-hold.js';
+import {
+  abortOnStall,
+  evictionGraceMs,
+  resetSlowStream,
+} from '../../../runtime/net/stalled-client.js';
 import { gatewayPaths } from './gateway-paths.js';
 import { isDisconnected, sendGatewayError, toGatewayStatus } from './http-status.js';
 import { JsonBody } from './json-body.js';
@@ -26,6 +32,7 @@ export interface GatewayOptions {
   readonly maxCalls: number;
   /** A call is aborted if its client stops sending or reading for this long. */
   readonly slowReaderTimeoutMs: number;
+  readonly responses: ResponseBudget;
   /** Called with unexpected errors. */
   readonly report: (error: unknown) => void;
 }
@@ -45,12 +52,14 @@ export class Gateway {
   readonly #report: (error: unknown) => void;
   readonly #limiter: ConcurrencyLimiter;
   readonly #slowReaderTimeoutMs: number;
+  readonly #responses: ResponseBudget;
 
   constructor(
     node: MemberApi,
     handlers: readonly MethodHandler[],
-    { maxRequestBytes, maxCalls, slowReaderTimeoutMs, report }: GatewayOptions,
+    { maxRequestBytes, maxCalls, slowReaderTimeoutMs, responses, report }: GatewayOptions,
   ) {
+    this.#responses = responses;
     this.#report = report;
     this.#limiter = new ConcurrencyLimiter({ maxActive: maxCalls, maxQueued: Infinity });
     this.#slowReaderTimeoutMs = slowReaderTimeoutMs;
@@ -93,10 +102,7 @@ export class Gateway {
   #abortOnStall(response: ServerResponse, isReceiving: () => boolean): void {
     const timeoutMs = this.#slowReaderTimeoutMs;
     const abort = (): void => {
-      const anyResponse: unknown = response;
-      if (anyResponse instanceof Http2ServerResponse)
-        resetSlowStream(anyResponse.stream, constants.NGHTTP2_CANCEL, timeoutMs);
-      else response.destroy();
+      disconnect(response, timeoutMs);
     };
     abortOnStall(response, timeoutMs, abort, isReceiving);
   }
@@ -133,18 +139,21 @@ export class Gateway {
     body: JsonBody,
     response: ServerResponse,
   ): Promise<void> {
-    const call = new GatewayCall(this.#node, response);
+    const call = new GatewayCall(this.#node, response, this.#responses);
     try {
       const values: unknown[] = [];
       for await (const each of body.values()) values.push(each);
       // As in etcd, any values after the first are ignored.
       const message = messageFromJson(method.request.name, values[0]);
       call.check(method.path, message);
-      const result = await handle(message, call);
+      let result = await handle(message, call);
       if (isDisconnected(response)) return;
       response.setHeader('Content-Type', 'application/json');
       const { name } = method.response;
-      if (Buffer.isBuffer(result)) await writeStreamingJson(response, name, result, call.signal);
+      // Whole JSON would be larger than what the call was charged, and its text would fill the heap.
+      if (!Buffer.isBuffer(result) && call.hold.builtBytes >= minChargedBytes)
+        result = method.response.encode(result);
+      if (Buffer.isBuffer(result)) await writeStreamingJson(response, name, result, call);
       else response.end(JSON.stringify(messageToJson(name, result)));
     } catch (error) {
       sendGatewayError(response, toGatewayStatus(error, this.#report));
@@ -156,8 +165,8 @@ export class Gateway {
     body: JsonBody,
     response: ServerResponse,
   ): void {
-    const out = new JsonLines(response, method.response, this.#report);
-    const call = new GatewayCall(this.#node, response);
+    const call = new GatewayCall(this.#node, response, this.#responses);
+    const out = new JsonLines(response, method.response, call.hold, this.#report);
     try {
       call.check(method.path, undefined);
     } catch (error) {
@@ -166,6 +175,7 @@ export class Gateway {
     }
     const incoming = handle(call, out);
     response.on('drain', () => {
+      call.hold.endWait();
       incoming.drained?.();
     });
     response.once('close', () => {
@@ -192,17 +202,30 @@ export class Gateway {
   }
 }
 
+function disconnect(response: ServerResponse, graceMs: number): void {
+  const anyResponse: unknown = response;
+  if (anyResponse instanceof Http2ServerResponse)
+    resetSlowStream(anyResponse.stream, constants.NGHTTP2_CANCEL, graceMs);
+  else response.destroy();
+}
+
 /** Builds a Call from the headers that etcd's gateway forwards as gRPC metadata. */
 class GatewayCall implements Call {
   readonly signal: AbortSignal;
   readonly needsLeader: boolean;
+  readonly hold: ResponseHold;
   readonly #node: MemberApi;
   readonly #token: string | undefined;
 
-  constructor(node: MemberApi, response: ServerResponse) {
+  constructor(node: MemberApi, response: ServerResponse, responses: ResponseBudget) {
     const { headers } = response.req;
+    const evict = (): void => {
+      disconnect(response, evictionGraceMs);
+    };
+    this.hold = responses.open({ evict, createError: createHoldError });
     const aborting = new AbortController();
     response.once('close', () => {
+      this.hold.close();
       aborting.abort();
     });
     this.signal = aborting.signal;

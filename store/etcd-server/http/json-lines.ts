@@ -4,18 +4,23 @@ import type { ResponseStream } from '../handler-types.js';
 import type { MessageType } from '../codec.js';
 import { sendGatewayError, errorLine, isDisconnected, toGatewayStatus } from './http-status.js';
 import { messageToJson } from './json-messages.js';
+import { copiesOfText } from './streaming-json.js';
+import type { ResponseHold } from '../../../runtime/memory/response-hold.js';
 
 export class JsonLines implements ResponseStream<unknown> {
   readonly #response: ServerResponse;
   readonly #type: MessageType<unknown>;
+  readonly #hold: ResponseHold;
   readonly #report: (error: unknown) => void;
   #isEnded = false;
 
   constructor(
     response: ServerResponse,
     type: MessageType<unknown>,
+    hold: ResponseHold,
     report: (error: unknown) => void,
   ) {
+    this.#hold = hold;
     this.#report = report;
     this.#response = response;
     this.#type = type;
@@ -26,7 +31,9 @@ export class JsonLines implements ResponseStream<unknown> {
     this.#begin();
     const decoded = Buffer.isBuffer(message) ? this.#type.decode(message) : message;
     const result = messageToJson(this.#type.name, decoded);
-    return this.#response.write(`${JSON.stringify({ result })}\n`);
+    if (this.#response.write(`${JSON.stringify({ result })}\n`)) return true;
+    this.#hold.beginWait(copiesOfText * this.#response.writableLength);
+    return false;
   }
 
   /** A stream that fails before its first message gets an ordinary error response. */

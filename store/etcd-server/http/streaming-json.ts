@@ -1,6 +1,7 @@
 // Streams large gateway responses. They arrive protobuf-encoded and are converted to JSON element
 // by element, yielding to the event loop and respecting backpressure.
 import type { ServerResponse } from 'node:http';
+import type { Call } from '../handler-types.js';
 import { untypedMessage } from '../codec.js';
 import { WireReader, wireType } from '../../../runtime/protobuf/wire-reader.js';
 import { messageToJson } from './json-messages.js';
@@ -10,6 +11,8 @@ import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 const minStreamedBytes = 16 * 1024;
 const chunkCharacters = 64 * 1024;
 const elementsPerYield = 10_000;
+/** Text that waits for the client exists as a string and as bytes. */
+export const copiesOfText = 2;
 
 /**
  * Yields `JSON.stringify(messageToJson(…))` in pieces. Undefined marks a point at which the caller
@@ -83,23 +86,27 @@ function* split(name: string, bytes: Uint8Array): Generator<undefined, SplitMess
   return { messages, rest: Buffer.concat(rest) };
 }
 
-/** `signal` aborts when the client disconnects. */
 export async function writeStreamingJson(
   response: ServerResponse,
   name: string,
   bytes: Uint8Array,
-  signal: AbortSignal,
+  { signal, hold }: Pick<Call, 'signal' | 'hold'>,
 ): Promise<void> {
   let text = '';
   for (const piece of jsonPieces(name, bytes)) {
     text += piece ?? '';
     if (piece !== undefined && text.length < chunkCharacters) continue;
     if (text === '' || response.write(text)) await yieldToEventLoop();
-    else await drained(response);
+    else {
+      hold.beginWait(copiesOfText * text.length);
+      await drained(response);
+      hold.endWait();
+    }
     if (signal.aborted) return;
     text = '';
   }
   response.end(text);
+  hold.beginWait(copiesOfText * text.length);
 }
 
 /** Resolves when the client has read the buffered data or has disconnected. */

@@ -1,39 +1,39 @@
-// Runs KV requests under two budgets. Large responses count against a memory budget until the
+// Runs KV requests under two budgets. Large responses count against the response budget until the
 // client has read them, and against the scheduler's budget while they are encoded.
 import { isReadOnly, type KeyValue, type OpResult, type Txn, type TxnResult } from '../../kv.js';
 import type { MemberKeyValueStore } from '../../member-api.js';
 import type { Call } from '../handler-types.js';
 import { encodeChunked } from '../chunked-encoder.js';
 import type { Messages } from '../messages.js';
-import {
-  largeResponseBytes,
-  ResponseMemoryBudget,
-  tooLarge,
-  type ResponseReservation,
-} from './response-memory-budget.js';
+import { minChargedBytes } from '../../../runtime/memory/response-hold.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
+import { chargeResponse, sizeOfKeyValues, tooLarge } from './response-size.js';
 import { LargeTxnPrecheck } from './large-txn-precheck.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export class KvCalls {
-  readonly #memoryBudget: ResponseMemoryBudget;
+  readonly #memory: Memory;
   readonly #writes: LargeTxnPrecheck;
 
-  /** `maxBytes` is the memory budget. A response exists twice while gRPC copies it. */
-  constructor(maxBytes: number) {
-    this.#memoryBudget = new ResponseMemoryBudget(maxBytes);
-    this.#writes = new LargeTxnPrecheck(this.#memoryBudget);
+  constructor(memory: Memory) {
+    this.#memory = memory;
+    this.#writes = new LargeTxnPrecheck(memory.responses.writes);
   }
 
-  /** Builds a response within the budgets. `build` may be called twice. */
-  respond<Response>(
-    call: Call,
-    build: (reservation: ResponseReservation) => Promise<Response>,
-  ): Promise<Response> {
-    return this.#memoryBudget.run(call, async (reservation) => {
-      const response = await build(reservation);
-      if (reservation.bytes >= largeResponseBytes) await yieldBeforeItem(reservation.bytes);
+  /** Builds a response within the budgets. `build` may be called again. */
+  respond<Response>({ hold }: Call, build: () => Promise<Response>): Promise<Response> {
+    return hold.build(async () => {
+      const response = await build();
+      if (hold.builtBytes >= minChargedBytes) await yieldBeforeItem(hold.builtBytes);
       return response;
     });
+  }
+
+  /** Adds key-values to the response that is being built. It throws if the build must end. */
+  charge(call: Call, kvs: readonly KeyValue[]): void {
+    const bytes = sizeOfKeyValues(kvs);
+    if (bytes >= minChargedBytes) this.#memory.onCopy?.(bytes);
+    chargeResponse(call, bytes);
   }
 
   txn<Response extends object>(
@@ -43,12 +43,12 @@ export class KvCalls {
     type: keyof Messages,
     toResponse: (result: TxnResult) => Response,
   ): Promise<Response | Buffer> {
-    return this.respond(call, async (reservation) => {
+    return this.respond(call, async () => {
       const result = isReadOnly(txn)
         ? await store.txn(txn, (kvs) => {
-            reservation.add(kvs);
+            this.charge(call, kvs);
           })
-        : await this.#write(store, txn, reservation);
+        : await this.#write(store, txn, call);
       const bytes = resultBytes(result.responses);
       if (bytes <= maxSyncEncodeBytes) return toResponse(result);
       await yieldBeforeItem(bytes);
@@ -56,14 +56,10 @@ export class KvCalls {
     });
   }
 
-  async #write(
-    store: MemberKeyValueStore,
-    txn: Txn,
-    reservation: ResponseReservation,
-  ): Promise<TxnResult> {
-    const result = await this.#writes.apply(store, txn, reservation);
+  async #write(store: MemberKeyValueStore, txn: Txn, call: Call): Promise<TxnResult> {
+    const result = await this.#writes.apply(store, txn, call.hold);
     if (result.truncated) throw tooLarge(result.truncated);
-    reservation.addBytes(resultBytes(result.responses));
+    chargeResponse(call, resultBytes(result.responses));
     return result;
   }
 }

@@ -1,9 +1,9 @@
 // Implements etcdserverpb.KV. A put or a delete runs as a single-op transaction.
 import assert from 'node:assert/strict';
 import { StoreError } from '../../errors.js';
-import type { Op, OpResult, Txn, TxnResult } from '../../kv.js';
+import type { KeyValue, Op, OpResult, Txn, TxnResult } from '../../kv.js';
 import type { MemberApi } from '../../member-api.js';
-import { stream, unary, type Call, type MethodHandler } from '../handler-types.js';
+import { cancelled, stream, unary, type Call, type MethodHandler } from '../handler-types.js';
 import { streamResponses } from '../server-stream.js';
 import { responseHeader } from './headers.js';
 import { toDeleteResponse, toPutResponse, toTxnResponse } from './kv-responses.js';
@@ -11,24 +11,23 @@ import { KvCalls } from './kv-calls.js';
 import { RangeResponseBuilder } from './range-response.js';
 import { rangeStream } from './range-stream.js';
 import { toDeleteOp, toPutOp, toRangeQuery, parseTxnRequest } from './kv-requests.js';
+import type { Memory } from '../../../runtime/memory/memory.js';
 
-const defaultResponseBudgetBytes = 256 * 2 ** 20;
-
-export function kvService(
-  node: MemberApi,
-  maxBytes = defaultResponseBudgetBytes,
-): readonly MethodHandler[] {
-  const calls = new KvCalls(maxBytes);
+export function kvService(node: MemberApi, memory: Memory): readonly MethodHandler[] {
+  const calls = new KvCalls(memory);
   const storeOf = async (call: Call) => node.storeFor(await call.caller());
   return [
     unary('etcdserverpb.KV/Range', async (request, call) => {
       const store = await storeOf(call);
       const query = toRangeQuery(request);
-      return calls.respond(call, async (reservation) => {
-        const builder = new RangeResponseBuilder(reservation);
-        const take = builder.take.bind(builder);
+      return calls.respond(call, async () => {
+        const builder = new RangeResponseBuilder();
+        const take = (kvs: readonly KeyValue[]): void => {
+          calls.charge(call, kvs);
+          builder.take(kvs);
+        };
         const { revision, more, count } = await store.rangeTo(query, take, () => {
-          reservation.check();
+          if (call.isOver) throw cancelled();
         });
         return builder.finish({ header: responseHeader(node, revision), more, count });
       });

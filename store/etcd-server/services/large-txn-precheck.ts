@@ -4,12 +4,9 @@
 import { StoreError } from '../../errors.js';
 import type { KeyValue, Op, RangeOp, Txn, TxnResult } from '../../kv.js';
 import type { MemberKeyValueStore } from '../../member-api.js';
-import {
-  largeResponseBytes,
-  overheadBytes,
-  type ResponseReservation,
-  type ResponseMemoryBudget,
-} from './response-memory-budget.js';
+import { minChargedBytes, type ResponseHold } from '../../../runtime/memory/response-hold.js';
+import type { ResponseShare } from '../../../runtime/memory/response-share.js';
+import { sizeOfKeyValues } from './response-size.js';
 
 /** A write that returns at most this many keys may skip the precheck. */
 const fewKeys = 4;
@@ -20,27 +17,23 @@ const maxUncheckedKeys = 64;
 class ThresholdExceeded extends Error {}
 
 export class LargeTxnPrecheck {
-  readonly #budget: ResponseMemoryBudget;
+  readonly #share: ResponseShare;
   #uncheckedKeys = 0;
 
-  constructor(budget: ResponseMemoryBudget) {
-    this.#budget = budget;
+  constructor(share: ResponseShare) {
+    this.#share = share;
   }
 
   /** Applies the transaction. Budget errors are thrown before anything is written. */
-  async apply(
-    store: MemberKeyValueStore,
-    txn: Txn,
-    reservation: ResponseReservation,
-  ): Promise<TxnResult> {
-    if (reservation.isNonRestartable) return store.txn(txn);
+  async apply(store: MemberKeyValueStore, txn: Txn, hold: ResponseHold): Promise<TxnResult> {
+    if (hold.isAdmittedWrite) return store.txn(txn);
     const keys = maxReturnedKeys({ type: 'txn', txn });
     const skipsPrecheck =
       keys === 0 ||
       (keys <= fewKeys &&
         this.#uncheckedKeys + keys <= maxUncheckedKeys &&
-        !this.#budget.isHalfFull);
-    reservation.beginNonRestartable(!skipsPrecheck && (await hasLargeResponse(store, txn)));
+        this.#share.usedBytes < this.#share.limitBytes / 2);
+    hold.beginWrite(!skipsPrecheck && (await hasLargeResponse(store, txn)));
     if (!skipsPrecheck) return store.txn(txn);
     this.#uncheckedKeys += keys;
     try {
@@ -57,12 +50,12 @@ async function hasLargeResponse(store: MemberKeyValueStore, txn: Txn): Promise<b
   const [success, failure] = [collectReads(txn.success), collectReads(txn.failure)];
   // A txn can read its own writes repeatedly. Each branch is checked separately, because only one
   // runs, and most txns write in one branch and read in the other.
-  if (writtenBytes(txn.success) * success.length > largeResponseBytes) return true;
-  if (writtenBytes(txn.failure) * failure.length > largeResponseBytes) return true;
+  if (writtenBytes(txn.success) * success.length > minChargedBytes) return true;
+  if (writtenBytes(txn.failure) * failure.length > minChargedBytes) return true;
   let bytes = 0;
   const count = (kvs: readonly KeyValue[]): void => {
-    for (const { key, value } of kvs) bytes += key.length + value.length + overheadBytes;
-    if (bytes > largeResponseBytes) throw new ThresholdExceeded();
+    bytes += sizeOfKeyValues(kvs);
+    if (bytes > minChargedBytes) throw new ThresholdExceeded();
   };
   try {
     await store.txn({ compare, success, failure }, count);

@@ -2,6 +2,7 @@
 import type { Caller, NodeAlarm, MemberApi } from '../../member-api.js';
 import {
   CallError,
+  cancelled,
   statusCode,
   stream,
   unary,
@@ -19,8 +20,9 @@ import {
   toHashKvResponse,
   toStatusResponse,
 } from './maintenance-responses.js';
-import { ResponseMemoryBudget } from './response-memory-budget.js';
-import { snapshotBudgetBytes, snapshotStream } from './snapshot-stream.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
+import { snapshotStream } from './snapshot-stream.js';
+import { StoreError } from '../../errors.js';
 
 export function maintenanceService(node: MemberApi): readonly MethodHandler[] {
   return [...statusMethods(node), ...adminMethods(node)];
@@ -28,18 +30,19 @@ export function maintenanceService(node: MemberApi): readonly MethodHandler[] {
 
 function statusMethods(node: MemberApi): readonly MethodHandler[] {
   const { maintenance } = node;
-  const hashes = new ResponseMemoryBudget(hashBytes);
+  const hashes = new ConcurrencyLimiter({
+    maxActive: 1,
+    maxQueued: maxQueuedHashes,
+    queueFullError: () => new StoreError('too-many-requests'),
+  });
   /** Runs one hash at a time, because each reads the whole database. */
   const runHash = async <T>(call: Call, hash: (caller: Caller) => Promise<T>): Promise<T> => {
     const caller = await call.caller();
-    return hashes.run(call, async (reservation) => {
-      reservation.addBytes(hashBytes);
-      try {
-        return await hash(caller);
-      } finally {
-        reservation.release();
-      }
-    });
+    return hashes
+      .run(() => hash(caller), { signal: call.signal })
+      .catch((error: unknown) => {
+        throw call.isOver ? cancelled() : error;
+      });
   };
   return [
     unary('etcdserverpb.Maintenance/Status', async (_, call) => {
@@ -63,7 +66,6 @@ function statusMethods(node: MemberApi): readonly MethodHandler[] {
 
 function adminMethods(node: MemberApi): readonly MethodHandler[] {
   const { maintenance, cluster } = node;
-  const snapshots = new ResponseMemoryBudget(snapshotBudgetBytes);
   return [
     unary('etcdserverpb.Maintenance/Defragment', async (_, call) => {
       await maintenance.defragment(await call.caller()).catch(throwMaintenanceError);
@@ -74,7 +76,7 @@ function adminMethods(node: MemberApi): readonly MethodHandler[] {
       return {};
     }),
     stream('etcdserverpb.Maintenance/Snapshot', (call, out) =>
-      streamResponses(out, () => snapshotStream(node, snapshots, call)),
+      streamResponses(out, () => snapshotStream(node, call)),
     ),
     // The handler is async so that its error becomes a rejection, as with other handlers.
     // oxlint-disable-next-line typescript/require-await
@@ -82,8 +84,7 @@ function adminMethods(node: MemberApi): readonly MethodHandler[] {
   ];
 }
 
-/** Each hash reserves the whole budget, which serializes them. */
-const hashBytes = 2 ** 20;
+const maxQueuedHashes = 10_000;
 
 async function handleAlarm(
   { maintenance }: MemberApi,

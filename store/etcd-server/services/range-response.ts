@@ -6,23 +6,15 @@ import { messageType, type PartialMessage } from '../codec.js';
 import { concatChunked } from '../chunked-encoder.js';
 import type * as wire from '../messages.js';
 import { toWireKeyValue } from './kv-responses.js';
-import type { ResponseReservation } from './response-memory-budget.js';
 
 const rangeResponse = messageType('etcdserverpb.RangeResponse');
 
 export class RangeResponseBuilder {
-  readonly #reservation: ResponseReservation;
   /** The first slice. It stays unencoded because most responses have only one. */
   #first: readonly KeyValue[] = [];
   readonly #chunks: Buffer[] = [];
 
-  constructor(reservation: ResponseReservation) {
-    this.#reservation = reservation;
-  }
-
-  /** Adds a slice. Throws if the reservation cannot grow. */
   take(kvs: readonly KeyValue[]): void {
-    this.#reservation.add(kvs);
     if (this.#first.length === 0) {
       this.#first = kvs;
       return;

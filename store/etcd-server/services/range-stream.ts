@@ -1,5 +1,5 @@
 // Implements KV.RangeStream of etcd 3.7. It counts the range, which fixes the revision, and then reads
-// one slice at a time. Nothing is held in the store while the client reads, so a slow client does
+// one message at a time. Nothing is held in the store while the client reads, so a slow client does
 // not delay compaction. As in etcd, its stream fails if the revision is compacted meanwhile.
 import assert from 'node:assert/strict';
 import type { KeyValue, RangeQuery } from '../../kv.js';
@@ -12,7 +12,7 @@ import { responseHeader } from './headers.js';
 import type { KvCalls } from './kv-calls.js';
 import { parseRangeStreamRequest } from './kv-requests.js';
 import { toWireKeyValue } from './kv-responses.js';
-import { overheadBytes } from './response-memory-budget.js';
+import { sizeOfKeyValues } from './response-size.js';
 
 /** Only a message with a single key-value is larger. gRPC clients accept 4 MiB by default. */
 const maxMessageBytes = 2 ** 20;
@@ -41,24 +41,24 @@ export async function* rangeStream(
 
   const readRevision = request.revision > 0 ? request.revision : revision;
   let { key } = query;
-  while (remaining > 0) {
+  let limit = remaining;
+  const readMessage = async (): Promise<Buffer> => {
     // The count has already waited for this member to apply the revision.
-    const rest = { ...query, key, limit: remaining, revision: readRevision, linearizable: false };
-    const { kvs, release } = await calls.respond(call, async (reservation) => {
-      const slice = await read((store) => readFirstSlice(store, rest));
-      reservation.add(slice);
-      return { kvs: slice, release: reservation.release };
-    });
+    const rest = { ...query, key, revision: readRevision, linearizable: false };
+    const slice = await read((store) =>
+      readFirstSlice(store, { ...rest, limit: Math.min(limit, remaining) }),
+    );
+    const kvs = firstMessageOf(slice);
+    const bytes = sizeOfKeyValues(kvs);
+    call.hold.resize(bytes);
     const last = kvs.at(-1);
     assert(last, 'a range has the same keys in each read of one revision');
     key = Buffer.concat([last.key, Uint8Array.of(0)]);
-    for (const message of splitIntoMessages(kvs)) {
-      remaining -= message.length;
-      yield encode(message, remaining === 0 ? summary : {});
-    }
-    // If the stream ends before this point, the end of the call releases the reservation.
-    release();
-  }
+    limit = Math.max(1, Math.floor((kvs.length * maxMessageBytes) / bytes));
+    remaining -= kvs.length;
+    return encode(kvs, remaining === 0 ? summary : {});
+  };
+  while (remaining > 0) yield await calls.respond(call, readMessage);
 }
 
 /** Aborts a read that has produced its first slice. */
@@ -81,20 +81,10 @@ async function readFirstSlice(
   return slice;
 }
 
-function* splitIntoMessages(kvs: readonly KeyValue[]): Generator<readonly KeyValue[]> {
-  let message: KeyValue[] = [];
-  let messageBytes = 0;
-  for (const kv of kvs) {
-    const bytes = kv.key.length + kv.value.length + overheadBytes;
-    if (message.length > 0 && messageBytes + bytes > maxMessageBytes) {
-      yield message;
-      message = [];
-      messageBytes = 0;
-    }
-    message.push(kv);
-    messageBytes += bytes;
-  }
-  yield message;
+function firstMessageOf(kvs: readonly KeyValue[]): readonly KeyValue[] {
+  let bytes = 0;
+  const end = kvs.findIndex((kv) => (bytes += sizeOfKeyValues([kv])) > maxMessageBytes);
+  return end < 0 ? kvs : kvs.slice(0, Math.max(1, end));
 }
 
 /** The transport applies backpressure by size only to a message that is already encoded. */

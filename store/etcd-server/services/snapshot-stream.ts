@@ -1,33 +1,22 @@
 // Implements Maintenance.Snapshot. It streams the backup in 32 KiB chunks with backpressure,
 // followed by its SHA-256.
 import { createHash } from 'node:crypto';
-import type { NodeSnapshot, MemberApi } from '../../member-api.js';
+import type { MemberApi } from '../../member-api.js';
 import type { PartialMessage } from '../codec.js';
 import type { Call } from '../handler-types.js';
 import type { SnapshotResponse } from '../messages.js';
 import { storageVersion } from '../version.js';
 import { throwMaintenanceError } from './maintenance-responses.js';
-import type { ResponseMemoryBudget } from './response-memory-budget.js';
 
 const blobBytes = 32 * 1024;
-/**
- * The budget charged per snapshot. It exceeds the actual memory use, because a snapshot also pins
- * old pages in the database file.
- */
-const snapshotBytes = 16 * 2 ** 20;
-/** Allows four concurrent snapshots. Further requests wait. */
-export const snapshotBudgetBytes = 4 * snapshotBytes;
 
 export async function* snapshotStream(
   node: MemberApi,
-  budget: ResponseMemoryBudget,
   call: Call,
 ): AsyncGenerator<PartialMessage<SnapshotResponse>> {
-  const snapshot = await budget.run(call, async (reservation): Promise<NodeSnapshot> => {
-    const caller = await call.caller();
-    reservation.addBytes(snapshotBytes);
-    return node.maintenance.snapshot(caller).catch(throwMaintenanceError);
-  });
+  const caller = await call.caller();
+  await call.hold.reserveSnapshot();
+  const snapshot = await node.maintenance.snapshot(caller).catch(throwMaintenanceError);
   const hash = createHash('sha256');
   let remaining = snapshot.sizeBytes;
   for await (const blob of rechunk(snapshot.chunks)) {

@@ -30,6 +30,7 @@ const maxResponseRevisions = 1_000;
  */
 export function takePending({ watch, mayFragment }: WatchState): {
   readonly batches: readonly WatchBatch[];
+  readonly bytes: number;
   readonly end?: WatchState['end'];
 } {
   const batches: WatchBatch[] = [];
@@ -43,9 +44,9 @@ export function takePending({ watch, mayFragment }: WatchState): {
       if (mayFragment) break;
     }
   } catch (error) {
-    return { batches, end: { error } };
+    return { batches, bytes, end: { error } };
   }
-  return { batches };
+  return { batches, bytes };
 }
 
 /** Reports whether all events up to `revision` have been sent. */

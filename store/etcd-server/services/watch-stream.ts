@@ -8,7 +8,7 @@
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../../../runtime/time/clock.js';
 import { StoreError } from '../../errors.js';
-import type { WatchEvent } from '../../kv.js';
+import type { WatchBatch, WatchEvent } from '../../kv.js';
 import type { PollableWatch, MemberApi } from '../../member-api.js';
 import type { Call, StreamListener, ResponseStream } from '../handler-types.js';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../messages.js';
@@ -42,6 +42,10 @@ const maxResponsesPerIteration = 64;
 const noId = -1n;
 /** The estimated heap that a watch holds. */
 const watchBytes = 3 * 1024;
+/** A larger response needs a reservation. */
+const maxUnreservedBytes = 128 * 1024;
+/** The transport copies an encoded response, and the store may have queued the next one. */
+const copiesPerResponse = 3;
 
 export class WatchStream implements StreamListener<WatchRequest> {
   readonly #context: WatchContext;
@@ -52,6 +56,8 @@ export class WatchStream implements StreamListener<WatchRequest> {
   readonly #ready = new Set<WatchState>();
   #nextId = 0n;
   #isBlocked = false;
+  /** True while the stream waits for the response budget. */
+  #isReserving = false;
   #isScheduled = false;
   #isClosed = false;
   #stopTimer: () => void = () => undefined;
@@ -186,7 +192,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
   #pump(): void {
     let responses = 0;
     for (const state of this.#ready) {
-      while (!this.#isBlocked && !this.#isClosed) {
+      while (this.#canSend) {
         // The size of the response is not known yet, so this checks the event loop's shared budget
         // with 0 bytes. `#send` charges the bytes, unless the budget is used up by then.
         if (responses++ >= maxResponsesPerIteration || !tryChargeEvent(0)) {
@@ -204,8 +210,12 @@ export class WatchStream implements StreamListener<WatchRequest> {
         this.#ready.delete(state);
         break;
       }
-      if (this.#isBlocked || this.#isClosed) return;
+      if (!this.#canSend) return;
     }
+  }
+
+  get #canSend(): boolean {
+    return !this.#isBlocked && !this.#isReserving && !this.#isClosed;
   }
 
   #continueLater(): void {
@@ -232,8 +242,9 @@ export class WatchStream implements StreamListener<WatchRequest> {
       this.#finish(state, state.end.error);
       return false;
     }
-    const { batches, end } = takePending(state);
+    const { batches, bytes, end } = takePending(state);
     if (end) state.end = end;
+    else if (this.#postponeIfOverBudget(state, batches, bytes)) return true;
     const revision = batches.at(-1)?.revision;
     if (revision !== undefined)
       this.#sendEvents(
@@ -242,6 +253,22 @@ export class WatchStream implements StreamListener<WatchRequest> {
         batches.flatMap((batch) => batch.events),
       );
     return revision !== undefined || end !== undefined;
+  }
+
+  /** A watch that waits for memory keeps only its position, and reads its events again later. */
+  #postponeIfOverBudget(state: WatchState, [first]: readonly WatchBatch[], bytes: number): boolean {
+    if (first === undefined || bytes <= maxUnreservedBytes) return false;
+    const reserving = this.#call.hold.reserveForStream(copiesPerResponse * bytes);
+    if (reserving === undefined) return false;
+    state.watch.rewind(first.revision);
+    this.#isReserving = true;
+    const resume = (): void => {
+      this.#isReserving = false;
+      this.#pump();
+    };
+    // The wait fails only if the call is over.
+    reserving.then(resume, () => undefined);
+    return true;
   }
 
   #sendEvents(state: WatchState, revision: number, events: readonly WatchEvent[]): void {

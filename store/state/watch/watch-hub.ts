@@ -100,6 +100,8 @@ export class WatchHub implements StoreWatcherSource {
 
   #deliver(revision: number, touched: readonly Watcher[]): void {
     for (const watcher of touched) {
+      // A watcher that was rewound during the publish reads this revision from the history.
+      if (!watcher.isSynced) continue;
       // A watcher that gets events asks for progress again when it has read them.
       if (watcher.isWaiting) this.#awaitingProgress.delete(watcher);
       watcher.deliver(revision);
@@ -136,9 +138,13 @@ export class WatchHub implements StoreWatcherSource {
     } else this.#byRange.remove(watcher.range, watcher);
   }
 
-  remove(watcher: Watcher): void {
+  suspend(watcher: Watcher): void {
     if (watcher.isSynced) this.unsync(watcher);
     this.#replay.delete(watcher);
+  }
+
+  remove(watcher: Watcher): void {
+    this.suspend(watcher);
     this.#all.get(watcher)?.();
     this.#all.delete(watcher);
     this.#awaitingProgress.delete(watcher);

@@ -19,6 +19,9 @@ export const defaultWatcherLimits: WatcherLimits = {
   maxQueueBytes: 8 * 2 ** 20,
 };
 
+/** Synced watchers share their events, but one that replays history may have its own copies. */
+const maxReplayedBytes = 2 ** 20;
+
 export interface StoreWatcherSource {
   /** The current revision. Synced watchers have been offered everything up to it. */
   readonly revision: number;
@@ -32,6 +35,8 @@ export interface StoreWatcherSource {
   withPrevious(change: KeyChange): WatchEvent;
   /** Stops offering new revisions to a watcher whose queue overflowed. */
   unsync(watcher: Watcher): void;
+  /** Offers a watcher nothing until the next `replay`. */
+  suspend(watcher: Watcher): void;
   remove(watcher: Watcher): void;
 }
 
@@ -85,7 +90,8 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
 
   get hasCapacity(): boolean {
     const { maxQueueBatches, maxQueueBytes } = this.#limits;
-    return this.#queue.length < maxQueueBatches && this.#queueBytes < maxQueueBytes;
+    const maxBytes = this.isSynced ? maxQueueBytes : Math.min(maxQueueBytes, maxReplayedBytes);
+    return this.#queue.length < maxQueueBatches && this.#queueBytes < maxBytes;
   }
 
   async next(): Promise<IteratorResult<WatchBatch, undefined>> {
@@ -101,6 +107,15 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
     if (batch) this.#onDequeued(batch);
     else if (this.#end?.error) throw this.#takeError(this.#end.error);
     return batch;
+  }
+
+  rewind(revision: number): void {
+    this.#source.suspend(this);
+    this.#queue = [];
+    this.#queueBytes = 0;
+    this.#events = [];
+    this.position = { revision, sub: 0 };
+    this.reported = revision - 1;
   }
 
   onReady(listener: () => void): void {

@@ -42,7 +42,7 @@ class ModelProcess {
 async function startMonitor(initial: Partial<ModelProcess>, watchCount = 0) {
   const model = Object.assign(new ModelProcess(), initial);
   const clock = new SteppedClock();
-  const memory = new Memory();
+  const memory = new Memory({ clock });
   const watchBudget = memory.watches;
   const shed = () => {
     model.live--;
@@ -204,6 +204,39 @@ describe('MemoryMonitor', () => {
     await clock.settle(100);
     expect(model).toMatchObject({ live: 59.5, garbage: 0 });
     expect(messages).toEqual(['watches were ended to free memory']);
+  });
+
+  it('disconnects stalled clients before it rejects writes, longest stall first', async () => {
+    const { model, clock, memory, messages } = await startMonitor({ live: 30 });
+    const evicted = [];
+    for (const [name, thenMs] of [
+      ['stalled', 10_000],
+      ['slow', 2_000],
+    ]) {
+      const evict = () => {
+        evicted.push(name);
+        model.live -= 30;
+      };
+      memory.responses.open({ evict }).beginWait(0);
+      await clock.settle(thenMs);
+    }
+    model.live = 90;
+    await clock.settle(1000);
+    expect(evicted).toEqual(['stalled']);
+    expect(messages).toEqual(['stalled clients were disconnected to free memory']);
+  });
+
+  it.each([
+    [10, 86, 'full'],
+    [20, 86, 'short'],
+    [30, 96, 'exhausted'],
+  ])('with responses of %d in %d percent, sets the level %s', async (percent, live, level) => {
+    const setting = "the container's memory limit";
+    const { model, clock, memory } = await startMonitor({ live: 30, setting });
+    await memory.responses.open({}).reserve((percent * model.limitBytes) / 100);
+    model.live = live;
+    await clock.settle(100);
+    expect(memory.level).toBe(level);
   });
 
   it('keeps 5% for watches, and rejects writes once the others have had time to close', async () => {

@@ -6,10 +6,11 @@ import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { writeReply } from '../../../../apiserver/http/response/write-response.js';
-import type { Output, RequestContext } from '../../../../apiserver/http/request-context.js';
+import { RequestContext, type Output } from '../../../../apiserver/http/request-context.js';
 import type { OutputLimits } from '../../../../apiserver/http/response/stream-output.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 
 it('writes a large body in chunks and waits for the client', async () => {
   const server = createServer().listen(0, '127.0.0.1');
@@ -20,10 +21,10 @@ it('writes a large body in chunks and waits for the client', async () => {
   const eventArgs = await once(server, 'request');
   // Safe because the request event has these arguments.
   const [request, response] = eventArgs as [IncomingMessage, ServerResponse];
-  const call = { request, response, auditId: '', ticket: undefined, warnings: [] };
+  const call = new RequestContext(request, response, new SteppedClock(), new Memory());
   const body = new Uint8Array(64 * 1024 * 1024);
   const written = writeReply(
-    call as unknown as RequestContext, // Safe because only these fields are used.
+    call,
     { type: 'bytes', code: 200, contentType: 'text/plain', body },
     {} as OutputLimits, // Safe because the limits apply only to watches.
   );

@@ -121,17 +121,15 @@ describe('the index of Pods by node', () => {
 });
 
 describe('a later page', () => {
-  async function startListAndWrite({ cache, write }: CachedPods): Promise<ListPage> {
-    const first = await list(cache, { limit: 1 });
-    await write([putPod('b/other')]);
+  /** The write replaces the second page's entry, which then only a snapshot still has. */
+  async function startListAndWrite({ cache, write }: CachedPods) {
+    const first = { ...(await list(cache, { limit: 1 })), next: cache.at(pathOf(1)) };
+    await write([putPod(pathOf(1))]);
     return first;
   }
-  async function sourceOf(
-    { cache }: CachedPods,
-    { continueToken = '' }: ListPage,
-  ): Promise<string> {
+  async function sourceOf({ cache }: CachedPods, { continueToken = '', next }): Promise<string> {
     const { entries } = await list(cache, { limit: 1, continueToken });
-    return entries[0] === cache.at(pathOf(1)) ? 'snapshot' : 'store';
+    return entries[0] === next ? 'snapshot' : 'store';
   }
 
   it.each<[string, string, (pods: CachedPods) => void]>([

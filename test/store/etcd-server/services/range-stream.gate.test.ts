@@ -1,6 +1,7 @@
 // Tests KV.RangeStream over gRPC, and its handler with a client that reads on demand.
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Memory } from '../../../../runtime/memory/memory.js';
 import { Replica } from '../../../../store/consensus/replica.js';
 import { StoreError } from '../../../../store/errors.js';
 import { resolveCaller } from '../../../../store/etcd-server/caller-identity.js';
@@ -50,10 +51,14 @@ async function collect(request) {
 }
 
 /** Calls the handler with a transport that is full after each message. */
-function openStream(request, { handlers = kvService(running.member), token } = {}) {
+function openStream(request, { memory = new Memory(), token } = {}) {
+  const handlers = kvService(running.member, memory);
+  const hold = memory.responses.open({});
+  onTestFinished(() => hold.close());
   const over = new AbortController();
   const call = {
     signal: over.signal,
+    hold,
     get isOver() {
       return over.signal.aborted;
     },
@@ -82,6 +87,7 @@ function openStream(request, { handlers = kvService(running.member), token } = {
       }),
     cancel() {
       over.abort();
+      hold.close();
       listener.closed();
     },
   });
@@ -163,12 +169,13 @@ describe('RangeStream', () => {
     expect(stream.responses.map(({ header }) => header)).toEqual([undefined]);
   });
 
-  it('holds its slice in the memory budget until the client cancels', async () => {
-    const handlers = kvService(running.member, 1);
-    const unread = openStream(prefix, { handlers });
+  it('holds its message in the response budget until the client cancels', async () => {
+    const memory = new Memory();
+    memory.responses.setLimit(1);
+    const unread = openStream(prefix, { memory });
     await unread.started();
-    const waiting = openStream(prefix, { handlers });
-    await until(() => getEventListeners(waiting.signal, 'abort').length > 0);
+    const waiting = openStream(prefix, { memory });
+    await until(() => memory.responses.queuedCount > 0);
     expect(waiting.responses).toEqual([]);
     unread.cancel();
     await waiting.readRest();

@@ -1,18 +1,17 @@
-// Tests the memory budget for large responses: admission, queueing and restarts.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+// Tests how KV calls use the response budget.
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { anonymousCaller } from '../../../../store/etcd-server/caller-identity.js';
-import type { Call } from '../../../../store/etcd-server/handler-types.js';
+import { createHoldError, type Call } from '../../../../store/etcd-server/handler-types.js';
 import { kvService } from '../../../../store/etcd-server/services/kv-service.js';
-import {
-  ResponseMemoryBudget,
-  type ResponseReservation,
-} from '../../../../store/etcd-server/services/response-memory-budget.js';
+import { Memory } from '../../../../runtime/memory/memory.js';
 import { runEtcd, type RunningEtcd } from '../running-etcd.js';
 
 const utf8 = (text: string): Buffer => Buffer.from(text);
 
-/** The budget, which fits two responses of half a megabyte. */
 const megabyte = 1_000_000;
+let memory: Memory;
+const holds = [];
+afterEach(() => holds.splice(0).forEach((hold) => hold.close()));
 
 interface TestCall {
   readonly call: Call;
@@ -23,9 +22,12 @@ interface TestCall {
 function newCall(): TestCall {
   const over = new AbortController();
   const { signal } = over;
+  const hold = memory.responses.open({ evict: () => over.abort(), createError: createHoldError });
+  holds.push(hold);
   return {
     call: {
       signal,
+      hold,
       get isOver() {
         return signal.aborted;
       },
@@ -34,6 +36,7 @@ function newCall(): TestCall {
     },
     end() {
       over.abort();
+      hold.close();
     },
   };
 }
@@ -41,112 +44,10 @@ function newCall(): TestCall {
 /** Runs all work that is not blocked. */
 const settle = () => new Promise(setImmediate);
 
-/** Builds a response of `bytes` and records it in `built`. */
-function respond(budget: ResponseMemoryBudget, { call }: TestCall, bytes: number, built: number[]) {
-  return budget.run(call, async (reservation) => {
-    reservation.addBytes(bytes);
-    built.push(bytes);
-  });
-}
-
-it('a large response waits until earlier ones have been read', async () => {
-  const budget = new ResponseMemoryBudget(megabyte);
-  const built: number[] = [];
-  const [first, second, third, fourth] = [newCall(), newCall(), newCall(), newCall()];
-  await respond(budget, first, 500_001, built);
-  await respond(budget, second, 500_002, built);
-  const waiting = [respond(budget, third, 900_003, built), respond(budget, fourth, 900_004, built)];
-  await settle();
-  expect(built).toEqual([500_001, 500_002]);
-  first.end();
-  await waiting[0];
-  await settle();
-  expect(built).toEqual([500_001, 500_002, 900_003]);
-  third.end();
-  await waiting[1];
-  expect(built).toEqual([500_001, 500_002, 900_003, 900_004]);
-});
-
-it('a small response never waits, and a canceled call leaves the queue', async () => {
-  const budget = new ResponseMemoryBudget(megabyte);
-  const built: number[] = [];
-  const [long, other, last] = [newCall(), newCall(), newCall()];
-  await respond(budget, long, 2 * megabyte, built);
-  const canceled = respond(budget, other, 100_000, built);
-  const waiting = respond(budget, last, 100_001, built);
-  await respond(budget, newCall(), 1000, built);
-  other.end();
-  await expect(canceled).rejects.toThrow('context canceled');
-  long.end();
-  await waiting;
-  expect(built).toEqual([2 * megabyte, 1000, 100_001]);
-});
-
-it('when concurrent responses exceed the budget, the oldest continues and the others restart', async () => {
-  const budget = new ResponseMemoryBudget(megabyte);
-  const log: string[] = [];
-  const calls = [newCall(), newCall(), newCall()];
-  const build = (name: number) => async (reservation: ResponseReservation) => {
-    log.push(`${name} begins`);
-    for (let part = 0; part < 10; part++) {
-      reservation.addBytes(100_000);
-      await settle();
-    }
-    log.push(`${name} is done`);
-  };
-  const all = calls.map(async (testCall, name) => {
-    await budget.run(testCall.call, build(name));
-    testCall.end();
-  });
-  await Promise.all(all);
-  expect(log.slice(0, 4)).toEqual(['0 begins', '1 begins', '2 begins', '0 is done']);
-  // The others run sequentially, in any order.
-  const [next] = log.slice(4);
-  expect(log.slice(5, 6)).toEqual([next?.replace('begins', 'is done')]);
-  expect(log).toHaveLength(8);
-});
-
-it('non-restartable responses wait for the budget before running, four at a time', async () => {
-  const budget = new ResponseMemoryBudget(megabyte);
-  const [unread, ...writers] = Array.from({ length: 21 }, newCall);
-  await respond(budget, unread!, megabyte, []);
-  const done: TestCall[] = [];
-  const all = writers.map((testCall) =>
-    budget.run(testCall.call, async (reservation) => {
-      reservation.beginNonRestartable(true);
-      done.push(testCall);
-      await settle();
-      reservation.addBytes(2 * megabyte);
-    }),
-  );
-  await settle();
-  expect(done).toHaveLength(0);
-  unread!.end();
-  for (const count of [4, 8, 12, 16, 20]) {
-    await settle();
-    await settle();
-    expect(done).toHaveLength(count);
-    for (const testCall of done) testCall.end();
-  }
-  await Promise.all(all);
-});
-
-it('a non-restartable response is not restarted when it exceeds its estimate', async () => {
-  const budget = new ResponseMemoryBudget(megabyte);
-  await respond(budget, newCall(), megabyte, []);
-  let created = 0;
-
-  await budget.run(newCall().call, async (reservation) => {
-    reservation.beginNonRestartable(false);
-    created += 1;
-    reservation.addBytes(megabyte);
-  });
-  expect(created).toBe(1);
-});
-
 it('only a few large responses are sent per event-loop iteration', async () => {
   const etcd = await runEtcd();
-  const served = kvService(etcd.member);
+  memory = new Memory();
+  const served = kvService(etcd.member, memory);
   const handlerOf = (name: string) => {
     const found = served.find(({ method }) => method.path.endsWith(`/${name}`));
     if (found?.type !== 'unary') throw new Error(`no method ${name}`);
@@ -187,7 +88,9 @@ describe('writes that return data', () => {
 
   beforeAll(async () => {
     etcd = await runEtcd();
-    const served = kvService(etcd.member, megabyte / 10);
+    memory = new Memory();
+    memory.responses.setLimit(megabyte);
+    const served = kvService(etcd.member, memory);
     send = (name, request, { call }) => {
       const found = served.find(({ method }) => method.path.endsWith(`/${name}`));
       if (found?.type !== 'unary') throw new Error(`no method ${name}`);
@@ -207,6 +110,11 @@ describe('writes that return data', () => {
     ],
   });
 
+  it('does not delay a write because of responses to reads', async () => {
+    await send('Range', under('long'), newCall());
+    expect(await send('Txn', writeAndRead('long'), newCall())).toMatchObject({ succeeded: true });
+  });
+
   it('rejects nested transactions with too many operations in total', async () => {
     const reads = Array.from({ length: 50 }, () => ({ request_range: under('short') }));
     const nested = (count: number) => ({
@@ -218,7 +126,7 @@ describe('writes that return data', () => {
 
   it('delays writes with large responses, but not writes with small ones', async () => {
     const [unread, writer] = [newCall(), newCall()];
-    await send('Range', under('long'), unread);
+    await send('Txn', writeAndRead('long'), unread);
     await send('Txn', writeAndRead('short'), newCall());
     await send('DeleteRange', { ...under('short'), prev_kv: true }, newCall());
     const log: string[] = [];
@@ -233,7 +141,7 @@ describe('writes that return data', () => {
 
   it('delays a write that returns one large value while the budget is exhausted', async () => {
     const [unread, writer, putter] = [newCall(), newCall(), newCall()];
-    await send('Range', under('long'), unread);
+    await send('Txn', writeAndRead('long'), unread);
     const get = { key: utf8('long/1') };
     const success = [
       { request_put: { key: utf8('single'), value: utf8('1') } },
@@ -254,7 +162,7 @@ describe('writes that return data', () => {
 
   it('does not delay a large put whose transaction reads only in the other branch', async () => {
     const unread = newCall();
-    await send('Range', under('long'), unread);
+    await send('Txn', writeAndRead('long'), unread);
     const put = { key: utf8('other'), value: new Uint8Array(megabyte) };
     const failure = [{ request_range: { key: put.key } }];
     const written = await send('Txn', { success: [{ request_put: put }], failure }, newCall());
@@ -264,7 +172,7 @@ describe('writes that return data', () => {
 
   it('counts the keys that a transaction writes and then reads', async () => {
     const [unread, writer] = [newCall(), newCall()];
-    await send('Range', under('long'), unread);
+    await send('Txn', writeAndRead('long'), unread);
     const put = { key: utf8(`named/${'x'.repeat(megabyte / 10)}`), value: utf8('1') };
     const success = [{ request_put: put }, { request_range: under('named') }];
     const waiting = send('Txn', { success }, writer);
