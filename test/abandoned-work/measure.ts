@@ -7,6 +7,7 @@ import { allDbs } from 'lmdb';
 import { RequestMetrics } from '../../apiserver/http/filters/request-metrics.js';
 import { FlowController } from '../../apiserver/http/flow-control/controller.js';
 import { WatchCache } from '../../apiserver/storage/cache/watch-cache.js';
+import { ResponseBudget } from '../../runtime/memory/response-budget.js';
 import { WatchBudget } from '../../runtime/memory/watch-budget.js';
 import { EtcdMetrics } from '../../store/etcd-server/metrics.js';
 import { schema } from '../../store/etcd-server/schema.js';
@@ -80,21 +81,25 @@ const countGrpcCalls = (metrics) =>
  * leaked cursors. /metrics has only some of these values, and is too slow to poll.
  */
 export async function createUsageReader() {
-  const [[flowControl], [requests], caches, hubs, reads, etcd, budgets] = await findInstances(
-    FlowController,
-    RequestMetrics,
-    WatchCache,
-    WatchHub,
-    ActiveReads,
-    EtcdMetrics,
-    WatchBudget,
-  );
+  const [[flowControl], [requests], caches, hubs, reads, etcd, budgets, responses] =
+    await findInstances(
+      FlowController,
+      RequestMetrics,
+      WatchCache,
+      WatchHub,
+      ActiveReads,
+      EtcdMetrics,
+      WatchBudget,
+      ResponseBudget,
+    );
   return () => ({
     requests: requests.inFlight.readOnly + requests.inFlight.mutating,
     seats: sum(flowControl.levels, ({ seatsUsed }) => seatsUsed),
     queued: sum(flowControl.levels, ({ waiting }) => waiting),
     watches: sum(requests.longRunning.values(), Number),
     watchBytes: sum(budgets, ({ usedBytes }) => usedBytes),
+    responseBytes: sum(responses, ({ usedBytes }) => usedBytes),
+    queuedResponses: sum(responses, ({ queuedCount }) => queuedCount),
     cacheWatchers: sum(caches, ({ watcherCount }) => watcherCount),
     storeWatchers: sum(hubs, ({ watcherCount }) => watcherCount),
     pinnedRevisions: reads.filter(({ oldestRevision }) => oldestRevision < Infinity).length,

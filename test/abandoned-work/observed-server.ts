@@ -28,7 +28,28 @@ export class ObservedServer {
     return path;
   }
 
+  /** A server with a memory limit runs on the real clock, and with V8's defaults. */
+  constructor({ memoryLimitBytes } = {}) {
+    this.memoryLimitBytes = memoryLimitBytes;
+  }
+
+  get pid() {
+    return this.#child.pid;
+  }
+
   async start(flags) {
+    const options = this.memoryLimitBytes ? this.#withMemoryLimit() : this.#withFakeTime();
+    this.#child = fork(new URL('server-main.js', import.meta.url), flags, options);
+    this.#exited = once(this.#child, 'exit');
+    this.url = new URL(await this.#nextResult());
+  }
+
+  #withMemoryLimit() {
+    const env = { ...process.env, MEMORY_LIMIT_BYTES: String(this.memoryLimitBytes) };
+    return { env, execArgv: ['--disable-warning=ExperimentalWarning'] };
+  }
+
+  #withFakeTime() {
     const env = {
       ...process.env,
       LD_PRELOAD: String(execFileSync('faketime', ['-m', 'now', 'printenv', 'LD_PRELOAD'])).trim(),
@@ -38,9 +59,7 @@ export class ObservedServer {
     };
     // V8 would take each jump of the clock for idle time, and collect garbage.
     const execArgv = ['--no-memory-reducer', '--min-semi-space-size=16', '--no-turbo-inlining'];
-    this.#child = fork(new URL('server-main.js', import.meta.url), flags, { env, execArgv });
-    this.#exited = once(this.#child, 'exit');
-    this.url = new URL(await this.#nextResult());
+    return { env, execArgv };
   }
 
   async #nextResult() {
@@ -74,10 +93,10 @@ export class ObservedServer {
     return response.headers['content-type'] === 'application/json' ? JSON.parse(content) : content;
   }
 
-  /** Calls the Kubernetes API as an administrator, and rejects if that fails. */
-  api(method, path, body?) {
+  /** Calls the Kubernetes API by default as an administrator, and rejects if that fails. */
+  api(method, path, body?, user = 'admin') {
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-    const headers = { authorization: 'Bearer admin', 'content-type': type };
+    const headers = { authorization: `Bearer ${user}`, 'content-type': type };
     return this.#send(new URL(path, this.url), method, headers, body);
   }
 

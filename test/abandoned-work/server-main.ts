@@ -5,6 +5,10 @@ import { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseFlags } from '../../cluster/flags/config.js';
 import { startServer } from '../../cluster/server/server.js';
+import { MemoryMonitor } from '../../runtime/memory/memory-monitor.js';
+import { Memory } from '../../runtime/memory/memory.js';
+import { ProcessMemory } from '../../runtime/memory/process-memory.js';
+import { systemClock } from '../../runtime/time/clock.js';
 import { until } from '../support/until.js';
 import { countObjects, createUsageReader } from './measure.js';
 
@@ -30,8 +34,21 @@ subscribe('http.client.request.start', ({ request }) => {
   request.once('close', () => availabilityChecks--);
 });
 
+/** The server guards this limit as it would that of a container. */
+function monitorMemory(limitBytes) {
+  const memory = new Memory({ isMonitored: true });
+  const measured = new ProcessMemory(memory, () => limitBytes);
+  const log = () => undefined;
+  void measured.followContainer(systemClock);
+  void new MemoryMonitor({ clock: systemClock, log, memory, process: measured }).run();
+  return memory;
+}
+const { MEMORY_LIMIT_BYTES } = process.env;
+const memory = MEMORY_LIMIT_BYTES ? monitorMemory(Number(MEMORY_LIMIT_BYTES)) : new Memory();
+
 const errors = [];
 const server = await startServer(parseFlags(process.argv.slice(2)), undefined, {
+  memory,
   log: (message, _fields, error) => {
     // Only the failure of a webhook is expected.
     if (/(request|response) failed/.test(message) && !/webhook/.test(error?.message))
@@ -51,6 +68,7 @@ const commands = {
     const event = { type: 'response', id: '', code: 200, at: 0, member: '' };
     page.publish({ ...event, message: 'x'.repeat(bytes) });
   },
+  responseBytes: () => memory.responses.usedBytes,
   takeErrors: () => errors.splice(0),
   clientPorts: () => [...clientPorts.values()],
   usage: async () => (readUsage ??= await createUsageReader())(),

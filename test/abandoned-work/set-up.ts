@@ -17,9 +17,9 @@ export const leaseId = 1;
 
 const caBundle = btoa(root.certificate);
 const [nodeIp, podIp] = ['192.0.2.1', '192.0.2.2'];
-const valueBytes = 500_000;
+export const valueBytes = 500_000;
 /** Random text stays large when it is compressed. */
-const largeData = () => ({ a: randomBytes(valueBytes * 0.75).toString('base64') });
+export const largeData = () => ({ a: randomBytes(valueBytes * 0.75).toString('base64') });
 
 /** Writes `largeBytes` as revisions of one object. */
 export async function writeRevisions(server, name) {
@@ -112,10 +112,14 @@ export async function setUpTestCluster(server) {
   await until(async () => (await server.api('GET', `${core}/pods/web`)).status.phase === 'Running');
   const stdout = 'x'.repeat(largeBytes / 3);
   await server.api('POST', '/test-controls/v1/exec-rules', { stdout });
+  await logInToConsole(server);
+  await startCaches(server);
+}
+
+export async function logInToConsole(server) {
   const url = new URL(await server.run('consoleLink'));
   const login = await fetch(url, { redirect: 'manual', headers: { connection: 'close' } });
   server.console = { url, cookie: login.headers.get('set-cookie').split(';')[0] };
-  await startCaches(server);
 }
 
 const untilServed = (server, path) => until(() => server.api('GET', path).catch(() => false));
