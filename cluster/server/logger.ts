@@ -76,6 +76,7 @@ export const logMessages = {
   'repairing the database from another member': 'warn',
   'repaired the database: check the disk': 'warn',
   '--join has no effect: this server is a cluster of its own': 'warn',
+  'another cluster expects one of its members at this peer URL': 'error',
   'failed to defragment': 'error',
   'converted the data directory to a format that earlier releases refuse': 'warn',
   'this member cannot serve': 'error',

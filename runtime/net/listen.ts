@@ -59,7 +59,11 @@ export interface ListenOptions {
   readonly dropped?: () => void;
   /** Called when a TLS client is rejected. `from` is its host:port. */
   readonly rejected?: (from: string, reason: string) => void;
-  /** Called with the server name that a TLS client asked for, if its handshake fails. */
+  /**
+   * Called with the server name that a TLS client asked for, if the handshake ends without an alert
+   * or a timeout. That is how it ends between two Node.js processes with different CAs. A client
+   * without a certificate, such as a health check, causes an alert.
+   */
   readonly onHandshakeFailed?: (serverName: string) => void;
 }
 
@@ -188,7 +192,8 @@ function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
   server.on('tlsClientError', (error, socket) => {
     rejected?.(formatRemoteAddress(socket), error.message);
     const serverName = requestedNames.get(socket);
-    if (serverName !== undefined) onHandshakeFailed?.(serverName);
+    const isTlsError = 'code' in error && /^ERR_(?:SSL|TLS)_/.test(String(error.code));
+    if (serverName !== undefined && !isTlsError) onHandshakeFailed?.(serverName);
     socket.destroy(); // Node.js does not close the socket after a handshake timeout.
   });
   server.on('secureConnection', (socket) => {

@@ -54,7 +54,7 @@ const requestTimeoutMs = 10_000;
 export async function bootstrapNewCluster(
   plan: BootstrapPlan,
   transport: Transport,
-): Promise<ReplicaStart> {
+): Promise<ReplicaStart & { readonly type: 'bootstrap' }> {
   checkPlan(plan);
   const members = [...plan.initialCluster].map(([name, urls]): MemberInfo => {
     const peerUrls = urls.toSorted();

@@ -23,6 +23,8 @@ export interface BaseMemberDeps {
   readonly clock: Clock;
   readonly random: () => number;
   readonly onEvent: (event: ClusterEvent) => void;
+  /** True if this run has created the cluster. */
+  readonly isCreated: boolean;
 }
 
 export interface MemberDeps extends BaseMemberDeps {

@@ -120,7 +120,7 @@ async function buildMember(
       start,
     );
   const startDeps = { options, transport, clock, random, storage, openReplica: open };
-  const { replica, target } = await startReplica(startDeps);
+  const { replica, target, isCreated } = await startReplica(startDeps);
   try {
     const onEvent = (event: ClusterEvent): void => {
       onClusterEvent?.(event, replica.identity);
@@ -141,6 +141,7 @@ async function buildMember(
       clock,
       random,
       onEvent,
+      isCreated,
     };
     return { member: new Member(deps, monitor, release), target };
   } catch (error) {

@@ -31,6 +31,7 @@ type MemberNotice =
   | 'waiting for the server of --join'
   | 'this member could not return through --join if it lost its disk'
   | '--join has no effect: this server is a cluster of its own'
+  | 'another cluster expects one of its members at this peer URL'
   | 'the store starts empty beside snapshots with data'
   | 'deleted an older snapshot, because the disk is nearly full'
   | '--force-new-cluster found no data, so the store starts empty';
@@ -69,6 +70,8 @@ export interface MemberOptions {
    * peer URL. etcd does not.
    */
   readonly stopsForForeignCallers?: boolean;
+  /** Called when the start of a member without data has passed its checks, and is about to store some. */
+  readonly beforeFirstWrite?: (() => Promise<void>) | undefined;
   /** Returns the program's version, for the member list. */
   readonly readVersion?: () => string;
   /** etcd's --initial-cluster-token. */

@@ -1,5 +1,6 @@
 // Mutual TLS between the members of a cluster, from the CA that they share. It needs no files of its
 // own. See apiserver/pki/member-certificate.ts for the role that both ends check.
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NamedCertificate } from '../../../apiserver/http/transport/listener.js';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
@@ -8,7 +9,13 @@ import {
   issueMemberCertificate,
   memberServerName,
 } from '../../../apiserver/pki/member-certificate.js';
-import { caCommonName, isGeneratedCa, openCa, type Pki } from '../../../apiserver/pki/pki.js';
+import {
+  caCommonName,
+  isGeneratedCa,
+  openCa,
+  saveReceivedCa,
+  type Pki,
+} from '../../../apiserver/pki/pki.js';
 import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.js';
 import { systemTimeMs } from '../../../runtime/time/clock.js';
 import type { PeersTls } from '../../../store/index.js';
@@ -18,8 +25,36 @@ export const peersUseClusterCa = ({ store: { peers } }: Config): boolean =>
   peers.tls.auto && peers.tls.certificate === undefined;
 
 /**
+ * The CA of a first start. It stays in memory until the member stores its first data, because a
+ * start that is refused must not leave a CA, which would prevent a join.
+ */
+export class FirstCa {
+  readonly #dataDir: string;
+  #ca: KeyPair | undefined;
+
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
+  }
+
+  /** Resolves to undefined if the data directory already has a CA or a store. */
+  async generate(): Promise<KeyPair | undefined> {
+    const names = ['pki/ca.crt', 'pki/ca.key', 'member'];
+    if (names.some((name) => existsSync(join(this.#dataDir, name)))) return undefined;
+    const options = { directory: undefined, persists: false, nowMs: systemTimeMs() };
+    this.#ca = await openCa(options, 'ca', caCommonName);
+    return this.#ca;
+  }
+
+  async save(): Promise<void> {
+    if (this.#ca === undefined) return;
+    await saveReceivedCa(join(this.#dataDir, 'pki'), this.#ca);
+    ignoreInGit(this.#dataDir, writtenNames.pki);
+  }
+}
+
+/**
  * The caller must have locked the data directory, in which this may generate the CA.
- * @param heldCa The CA of a member that is joining, which stores it only once it is accepted.
+ * @param heldCa The CA of a member without data, which stores it only once its start is accepted.
  */
 export async function loadMemberTls(
   dataDir: string,
@@ -35,8 +70,10 @@ export async function loadMemberTls(
   } as const;
   const trusted = Buffer.from(ca.certificate);
   const otherCaAdvice =
-    'All members need the same one: copy pki/ca.crt and pki/ca.key from a member that has the right CA ' +
-    'to the data directory of each that does not, and restart those';
+    'That member has probably lost its data, or was started with another --data-dir or in another working directory. ' +
+    'Stop it, and start it on its own data directory, or on an empty one with --join. ' +
+    'If you are moving the cluster to TLS or replacing its CA instead, copy pki/ca.crt and pki/ca.key ' +
+    'from a member that has the right CA to each that does not, and restart those';
   return {
     listenTls: { ...common, trustedCa: trusted, clientCertAuth: true },
     tls: { ...common, ca: trusted, serverName: memberServerName, otherCaAdvice },

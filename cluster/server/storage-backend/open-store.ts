@@ -4,13 +4,13 @@ import { resolve } from 'node:path';
 import type { Config } from '../../flags/config.js';
 import { memberOptions } from '../../flags/member-options.js';
 import { raftLeadership } from '../../../controllers/framework/leader-election.js';
-import { loadMemberTls, peersUseClusterCa } from '../certs/member-tls.js';
+import { FirstCa, loadMemberTls, peersUseClusterCa } from '../certs/member-tls.js';
 import { openEtcdStore } from './external-etcd.js';
 import type { OpenStore, OpenStoreDeps } from './types.js';
 import { NoLeaderTimeout } from './no-leader-timeout.js';
 import { ReadRetryStore } from './read-retry-store.js';
 import { findMemberOutage } from './suspend-watches.js';
-import { openMember } from '../../../store/index.js';
+import { openMember, type PeersTls, type Transport } from '../../../store/index.js';
 
 export async function openStore(config: Config, deps: OpenStoreDeps): Promise<OpenStore> {
   const { host, clock, random, signal, log, trace, onClusterEvent, faultInjector } = deps;
@@ -20,7 +20,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   failed.catch(() => undefined);
   const { storage } = host;
   const dataDir = config.inMemory || storage ? undefined : config.dataDir;
-  const transport = await openPeerTransport(config, dataDir, deps);
+  const { transport, firstCa } = await openPeerTransport(config, dataDir, deps);
   const opening = openMember({
     ...memberOptions(config.store, dataDir),
     clock,
@@ -32,6 +32,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     join: deps.join,
     sharedSettings: deps.sharedSettings,
     stopsForForeignCallers: true,
+    beforeFirstWrite: firstCa && (() => firstCa.save()),
     ...(storage && { storage }),
     ...(deps.initialRevision !== undefined && { initialRevision: deps.initialRevision }),
     ...(faultInjector && { faultInjector }),
@@ -69,17 +70,17 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   };
 }
 
-function openPeerTransport(
+async function openPeerTransport(
   config: Config,
   dataDir: string | undefined,
   { host, clock, log, lifetime, certificateSources, join }: OpenStoreDeps,
-): ReturnType<OpenStoreDeps['host']['openTransport']> {
-  return host.openTransport(config.store, dataDir, {
-    clock,
-    log,
-    signal: lifetime.signal,
-    certificateSources,
-    ...(dataDir !== undefined &&
-      peersUseClusterCa(config) && { loadTls: () => loadMemberTls(dataDir, join?.heldCa()) }),
-  });
+): Promise<{ readonly transport: Transport | undefined; readonly firstCa?: FirstCa }> {
+  const deps = { clock, log, signal: lifetime.signal, certificateSources };
+  if (dataDir === undefined || !peersUseClusterCa(config))
+    return { transport: await host.openTransport(config.store, dataDir, deps) };
+  const firstCa = new FirstCa(dataDir);
+  const loadTls = async (): Promise<PeersTls> =>
+    loadMemberTls(dataDir, join?.heldCa() ?? (await firstCa.generate()));
+  const transport = await host.openTransport(config.store, dataDir, { ...deps, loadTls });
+  return { transport, firstCa };
 }

@@ -35,6 +35,11 @@ export interface PeerTls extends TlsRules {
 export interface ConnectionOptions {
   readonly url: string;
   readonly tls: PeerTls | undefined;
+  /**
+   * True if the caller does not count on a member at this URL. It then does not send
+   * `tls.serverName`, from which a server with another CA would conclude that it does.
+   */
+  readonly isProbe?: boolean;
   readonly clock: Clock;
   /**
    * The handshake, which takes up to three round trips, may last two election timeouts. An open
@@ -77,13 +82,13 @@ export class Connection {
   #cancelCheck: () => void = () => undefined;
 
   constructor(options: ConnectionOptions) {
-    const { url, tls } = options;
+    const { url, tls, isProbe = false } = options;
     const authority = url.startsWith('unix') ? 'http://localhost' : url;
     this.#options = options;
     this.#session = connect(authority, {
       maxSessionMemory: sessionMemoryMb,
       createConnection: () =>
-        openSocket(url, tls?.latest?.() ?? tls).on('error', (error) => {
+        openSocket(url, isProbe, tls?.latest?.() ?? tls).on('error', (error) => {
           this.#failure ??= describeSocketError(error, tls);
         }),
     });
@@ -196,21 +201,22 @@ function describeSocketError(error: NodeJS.ErrnoException, tls: PeerTls | undefi
   return error.message || String(error.code);
 }
 
-function openSocket(url: string, tls: Partial<PeerTls> = {}): Socket {
+function openSocket(url: string, isProbe: boolean, tls: Partial<PeerTls> = {}): Socket {
   const [scheme = '', address = ''] = url.split('://', 2);
   const endpoint = scheme.startsWith('unix') ? { path: address } : hostAndPort(url);
   if (scheme !== 'https' && scheme !== 'unixs') return connectPlain(endpoint);
-  const { checkCertificate, insecureSkipVerify } = tls;
+  const { checkCertificate, insecureSkipVerify, serverName } = tls;
   return connectTls({
     ...endpoint,
     ...('host' in endpoint && { servername: serverNameOf(endpoint.host) }),
-    ...(tls.serverName !== undefined && { servername: tls.serverName }),
+    ...(serverName !== undefined && !isProbe && { servername: serverName }),
     ALPNProtocols: ['h2'],
     ...clientTlsOptions(tls),
     rejectUnauthorized: insecureSkipVerify !== true,
     // Verify the host name, and apply the same certificate rules as for incoming connections.
     checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
-      const error = insecureSkipVerify === true ? undefined : checkIdentity(host, certificate);
+      const error =
+        insecureSkipVerify === true ? undefined : checkIdentity(serverName ?? host, certificate);
       const reason = error ? undefined : checkCertificate?.(new X509Certificate(certificate.raw));
       return reason === undefined ? error : new Error(reason);
     },

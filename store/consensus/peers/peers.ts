@@ -159,6 +159,7 @@ export class Peers implements Transport {
     const connection = new Connection({
       url: this.#toDialUrl(url),
       tls: this.#tls.tls,
+      isProbe: true,
       clock: this.#options.clock,
       electionMs: this.#electionMs,
     });

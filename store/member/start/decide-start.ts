@@ -24,6 +24,10 @@ export type StartDecision =
   | { readonly type: 'wait'; readonly reason: string }
   | { readonly type: 'refuse'; readonly reason: string; readonly cause?: Error };
 
+type CallerDecision =
+  | { readonly type: 'ignore' }
+  | { readonly type: 'warn' | 'refuse'; readonly reason: string };
+
 const refuse = (reason: string): StartDecision => ({ type: 'refuse', reason });
 
 export function decideStart(flags: StartFlags, disk: DiskState, target: Target): StartDecision {
@@ -108,16 +112,20 @@ const canRepair = (flags: StartFlags, disk: StoredMember): boolean =>
  * Decides what a member does when a member of another cluster dials its peer URL. That cluster
  * expects one of its own members there, so a member that is alone may have lost its disk or been
  * restored by mistake. Former members without a leader must not stop a restored server, though.
+ * @param isEstablished True if the member is serving a cluster that an earlier, undisputed run created.
  */
 export function decideOnCaller(
   flags: StartFlags,
   disk: StoredMember,
   caller: ForeignCaller,
-): StartDecision {
+  isEstablished: boolean,
+): CallerDecision {
   // A server that was neither restored nor has had peers cannot have former members.
   const mayHaveFormerMembers = !disk.startedEmpty || disk.removedIds.length > 0;
   const isMistake = isAlone(disk) && (caller.hasLeader || !mayHaveFormerMembers);
-  return isMistake
-    ? refuse(refusals.expectedByAnotherCluster(flags, disk, caller))
-    : { type: 'resume' };
+  if (!isMistake) return { type: 'ignore' };
+  const reason = refusals.expectedByAnotherCluster(flags, disk, caller);
+  // A client without credentials must not stop an established server, or one that has a joiner.
+  const isProtected = isEstablished || disk.peers.length > 0;
+  return { type: caller.isUnverified && isProtected ? 'warn' : 'refuse', reason };
 }

@@ -8,6 +8,7 @@ import { StoreError } from '../../errors.js';
 import { BootstrapError } from '../bootstrap.js';
 import type { BaseMemberDeps } from '../member-deps.js';
 import { decideOnCaller, decideOnTarget } from './decide-start.js';
+import { isMarkedDisputed, markDisputed } from './disputed-marker.js';
 import {
   describeStoredMember,
   isAlone,
@@ -22,17 +23,32 @@ const pollMs = 2_000;
 const settledIntervalMs = 3_600_000;
 /** Peers redial every 100 ms, so by then they have called, if they are running. */
 const callerWaitMs = 250;
+/** A peer whose connection hangs redials after two election timeouts. */
+const maxRedialMs = 3_000;
+/**
+ * A running member stops only for calls that go on for this long. A member of another cluster that
+ * has missed a removal dials the removed member's URL until it has caught up.
+ */
+const minCallingMs = 5_000;
+const callerWarningIntervalMs = 3_600_000;
 
 export class MembershipGuard {
   readonly #deps: BaseMemberDeps;
   readonly #readInstanceId: () => string;
+  /** See disputed-marker.ts. */
+  readonly #isDisputed: boolean;
   #nextWarningMs = -Infinity;
+  #nextCallerWarningMs = -Infinity;
+  #firstCallMs = -Infinity;
+  #lastCallMs = -Infinity;
   #hasRefused = false;
   #isStarting = true;
 
   constructor(deps: BaseMemberDeps, readInstanceId: () => string) {
     this.#deps = deps;
     this.#readInstanceId = readInstanceId;
+    const { dataDir } = deps.options;
+    this.#isDisputed = dataDir !== undefined && isMarkedDisputed(dataDir);
   }
 
   /** Asks the --join target until `signal` aborts. `firstAnswer` is from before the start. */
@@ -62,12 +78,18 @@ export class MembershipGuard {
   }
 
   readonly onForeignCaller = (caller: ForeignCaller): void => {
-    const { options, replica } = this.#deps;
+    const { options, replica, isCreated } = this.#deps;
     if (!options.stopsForForeignCallers || replica.membership.voters.length > 1) return;
-    // A client without credentials must not be able to stop a server that is serving.
-    if (caller.isUnverified && !this.#isStarting) return;
-    const decision = decideOnCaller(toStartFlags(options), this.#describe(), caller);
-    if (decision.type === 'refuse') this.#refuse(decision.reason);
+    const isEstablished = !this.#isStarting && !isCreated && !this.#isDisputed;
+    const decision = decideOnCaller(toStartFlags(options), this.#describe(), caller, isEstablished);
+    if (decision.type === 'ignore' || this.#hasRefused) return;
+    if (!this.#isStarting && this.#recordCall() < this.#scale(minCallingMs)) return;
+    if (decision.type === 'warn') {
+      this.#warnOfCaller(decision.reason);
+      return;
+    }
+    if (isCreated) this.#markDisputed();
+    this.#refuse(decision.reason);
   };
 
   /**
@@ -75,11 +97,44 @@ export class MembershipGuard {
    * @throws StoreError 'stopped' if it has.
    */
   async waitForCallers(signal: AbortSignal): Promise<void> {
-    const { options, clock } = this.#deps;
-    if (options.stopsForForeignCallers && isAlone(this.#describe()))
-      await sleep(clock, callerWaitMs, signal);
+    const { options, clock, isCreated } = this.#deps;
+    // A member that has created its cluster has already waited, in listen-for-callers.ts.
+    if (options.stopsForForeignCallers && !isCreated && isAlone(this.#describe()))
+      await sleep(clock, this.#isDisputed ? this.#scale(maxRedialMs) : callerWaitMs, signal);
     this.#isStarting = false;
     if (this.#hasRefused) throw new StoreError('stopped');
+  }
+
+  #scale(limitMs: number): number {
+    return scaleToElection(limitMs, this.#deps.options.electionMs);
+  }
+
+  /** Returns for how long the calls have gone on without a pause, in milliseconds. */
+  #recordCall(): number {
+    const nowMs = this.#deps.clock.monotonic();
+    if (nowMs - this.#lastCallMs > this.#scale(maxRedialMs)) this.#firstCallMs = nowMs;
+    this.#lastCallMs = nowMs;
+    return nowMs - this.#firstCallMs;
+  }
+
+  #warnOfCaller(reason: string): void {
+    const { options, clock } = this.#deps;
+    if (clock.monotonic() < this.#nextCallerWarningMs) return;
+    this.#nextCallerWarningMs = clock.monotonic() + callerWarningIntervalMs;
+    options.onNotice?.('another cluster expects one of its members at this peer URL', {
+      effect: 'this server keeps running, because the caller has no certificate from its CA',
+      advice: reason,
+    });
+  }
+
+  /** The member must also stop if its disk is full. */
+  #markDisputed(): void {
+    const { dataDir, onTaskFailed } = this.#deps.options;
+    try {
+      if (dataDir !== undefined) markDisputed(dataDir);
+    } catch (error) {
+      onTaskFailed?.('mark the data directory as disputed', error);
+    }
   }
 
   #describe(): StoredMember {

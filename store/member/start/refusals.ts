@@ -1,10 +1,17 @@
 // The reasons for which a member refuses to start. Each names the cause and the next command.
+import { resolve } from 'node:path';
 import { shellQuote } from '../../../runtime/shell/shell-quote.js';
 import type { ForeignCaller } from '../../consensus/transport.js';
 import type { MemberInfo } from '../../member-api.js';
 import type { StartFlags, StoredMember } from './start-inputs.js';
 
 const pathOf = ({ dataDir = '.' }: StartFlags): string => shellQuote(dataDir.replace(/\/$/, ''));
+
+/** A relative path would not show that the working directory is wrong. */
+const fullPathOf = ({ dataDir = '.' }: StartFlags): string => shellQuote(resolve(dataDir));
+
+const describeCaller = ({ urls }: ForeignCaller): string =>
+  `${urls.length > 0 ? `the member at ${urls.join()}` : 'another member'} expects a member of its cluster at this peer URL`;
 
 function toJoin(flags: StartFlags): string {
   const path = `${pathOf(flags)}/member`;
@@ -61,14 +68,20 @@ export const refusals = {
     "the cluster that --join names was recovered from this member's, or has removed it, so this data is outdated. " +
     `To join that cluster, ${toJoin(flags)}`,
 
+  expectedWithData: (flags: StartFlags, caller: ForeignCaller): string =>
+    `this server has no data, but ${describeCaller(caller)}. ` +
+    `If this server is that member, check --data-dir, which is ${fullPathOf(flags)}. ` +
+    'If its data is lost, start it with --join and a new token from "frontdesk member token". ' +
+    'To start a new cluster here, first run "frontdesk member remove" in that cluster, or stop its members',
+
   expectedByAnotherCluster: (
     flags: StartFlags,
     disk: StoredMember,
-    { urls }: ForeignCaller,
+    caller: ForeignCaller,
   ): string =>
-    `this server is a cluster of its own, but ${urls.length > 0 ? `the member at ${urls.join()}` : 'another member'} ` +
-    'expects a member of its cluster at this peer URL. ' +
-    `If this server is that member, check --data-dir, which is ${pathOf(flags)}. ` +
+    `this server is a cluster of its own, but ${describeCaller(caller)}. ` +
+    `If this server is that member, check --data-dir, which is ${fullPathOf(flags)}. ` +
+    `The writes that this server has accepted are only in that directory: "frontdesk open ${fullPathOf(flags)}" serves them. ` +
     chooseCluster(flags, disk, 'or choose other --listen-peer-urls'),
 
   originalIsRunning: (flags: StartFlags, { self, runsAt }: StoredMember): string =>

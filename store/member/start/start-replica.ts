@@ -22,6 +22,7 @@ import type { MemberSettings } from '../options.js';
 import { sameAddresses, sameUrls } from '../peer-urls.js';
 import { probePeerUrl } from '../probe-peer-url.js';
 import { decideStart } from './decide-start.js';
+import { listenForCallers } from './listen-for-callers.js';
 import {
   describeStoredMember,
   isAlone,
@@ -41,6 +42,8 @@ export interface StartedReplica {
   /** It is open, but does not take part in its cluster yet. */
   readonly replica: Replica;
   readonly target: Target;
+  /** True if this start has created the cluster. */
+  readonly isCreated: boolean;
 }
 
 const retryMs = 1_000;
@@ -64,8 +67,9 @@ async function startWithoutWal(deps: StartDeps): Promise<StartedReplica> {
     const target = await askTarget(options, answerTimeoutsMs.withoutData);
     const decision = decideStart(toStartFlags(options), disk, target);
     if (decision.type === 'refuse') throw new BootstrapError(decision.reason);
-    if (decision.type === 'create') return { replica: await create(deps), target };
-    if (decision.type === 'join') return { replica: await join(deps, decision.status), target };
+    if (decision.type === 'create') return { replica: await create(deps), target, isCreated: true };
+    if (decision.type === 'join')
+      return { replica: await join(deps, decision.status), target, isCreated: false };
     if (decision.type !== 'wait') throw new Error(`cannot ${decision.type} without a WAL`);
     const { reason } = decision;
     if (reason !== lastReason && !options.signal?.aborted)
@@ -103,7 +107,7 @@ async function startWithWal(deps: StartDeps): Promise<StartedReplica> {
       const hasMoved = disk.self && !sameAddresses(disk.self.peerUrls, options.peerUrls);
       if (hasMoved && options.updatesPeerUrls && options.initialCluster)
         replica.setUrlHints(options.initialCluster);
-      return { replica, target };
+      return { replica, target, isCreated: false };
     }
   } catch (error) {
     await replica.halt();
@@ -146,7 +150,11 @@ async function create(deps: StartDeps): Promise<Replica> {
   const { forceNewCluster, dataDir = '', onNotice } = options;
   if (forceNewCluster)
     onNotice?.('--force-new-cluster found no data, so the store starts empty', { dataDir });
-  return openNew(deps, await bootstrapNewCluster(toBootstrapPlan(options), transport));
+  const plan = toBootstrapPlan(options);
+  const start = await bootstrapNewCluster(plan, transport);
+  if (options.stopsForForeignCallers && options.transport && plan.initialCluster.size === 1)
+    await listenForCallers(deps, start.identity);
+  return openNew(deps, start);
 }
 
 async function join(deps: StartDeps, status: ClusterStatus | undefined): Promise<Replica> {
@@ -161,6 +169,7 @@ async function join(deps: StartDeps, status: ClusterStatus | undefined): Promise
 }
 
 async function openNew(deps: StartDeps, start: ReplicaStart): Promise<Replica> {
+  await deps.options.beforeFirstWrite?.();
   const replica = await deps.openReplica(start);
   if (!(replica instanceof DamagedReplica)) return replica;
   await replica.halt();

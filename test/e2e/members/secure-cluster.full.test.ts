@@ -149,7 +149,6 @@ describeWithMachines('a cluster on three machines', () => {
         'another member expects a member of its cluster',
       );
       await a.server.exit;
-      a.shell(/run "(.*?)" and start/.exec(a.server.output)[1]);
       fs.writeFileSync(
         join(a.directory, 'token'),
         `\ufeff${await b.frontdesk('member', 'token')}\r\n`,

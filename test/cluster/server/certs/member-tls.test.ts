@@ -1,7 +1,9 @@
 import fs from 'node:fs';
+import { once } from 'node:events';
+import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
 import { issueMemberCertificate } from '../../../../apiserver/pki/member-certificate.js';
-import { loadMemberTls } from '../../../../cluster/server/certs/member-tls.js';
+import { FirstCa, loadMemberTls } from '../../../../cluster/server/certs/member-tls.js';
 import { systemClock } from '../../../../runtime/time/clock.js';
 import { idleHandlers } from '../../../../store/consensus/idle-handlers.js';
 import { openPeers } from '../../../../store/index.js';
@@ -64,15 +66,32 @@ it.each(['kubeletServing', 'usagesOnly'])(
   },
 );
 
-it('a member of another CA is told how to share one, and is reported as unverified', async () => {
+it('only a member of another CA that counts on this URL is reported, as unverified', async () => {
   const callers = [];
   const other = await loadMemberTls('unused', createClusterCa());
   const { url } = await listen(other, { foreignCaller: (caller) => callers.push(caller) });
-  // This client does not claim to be a member.
-  await ask(url, { ...member.tls, serverName: undefined });
-  expect(await ask(url, member.tls)).toContain('copy pki/ca.crt and pki/ca.key');
+  // A member that joins only probes the URL, and a health check has no certificate.
+  expect(await ask(url, member.tls)).toContain('has probably lost its data');
+  const { hostname: host, port } = new URL(url);
+  const { serverName: servername, ca: trusted } = other.tls;
+  const [alert] = await once(connect({ host, port, servername, ca: trusted }).resume(), 'error');
+  expect(alert.code).toMatch(/CERTIFICATE_REQUIRED/);
+  expect(await ask(url, other.tls)).toBe('answered');
+  expect(callers).toEqual([]);
+
+  (await listen(member)).peers.setPeers([{ id: 2n, urls: [url] }], []);
   await until(() => callers.length > 0);
-  expect(callers).toEqual([{ urls: [], hasLeader: false, isUnverified: true }]);
+  expect(callers[0]).toEqual({ urls: [], hasLeader: false, isUnverified: true });
+});
+
+it('the CA of a first start is stored only on request, and never replaces another', async () => {
+  useFiles({});
+  const firstCa = new FirstCa('.');
+  const { certificate } = await firstCa.generate();
+  expect(fs.existsSync('pki')).toBe(false);
+  await firstCa.save();
+  expect(await new FirstCa('.').generate()).toBeUndefined();
+  expect(fs.readFileSync('pki/ca.crt', 'utf8')).toBe(certificate);
 });
 
 it('a member on https alone dials an http URL with TLS', async () => {

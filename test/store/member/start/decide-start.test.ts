@@ -153,10 +153,10 @@ describe('decideStart', () => {
 describe('decideOnCaller', () => {
   it.each([
     ['alone', 'refuse', 'refuse'],
-    ['restored', 'refuse', 'resume'],
-    ['alone after removals', 'refuse', 'resume'],
-    ['with peers', 'resume', 'resume'],
-    ['joining, without a snapshot', 'resume', 'resume'],
+    ['restored', 'refuse', 'ignore'],
+    ['alone after removals', 'refuse', 'ignore'],
+    ['with peers', 'ignore', 'ignore'],
+    ['joining, without a snapshot', 'ignore', 'ignore'],
   ])('%s: %s if the caller has a leader, and %s if not', (disk, ...expected) => {
     const decisions = [true, false].map((hasLeader) =>
       decideOnCaller(flagCases.usual, diskCases[disk], { urls: [urlOf('a')], hasLeader }),

@@ -1,15 +1,17 @@
 // The checks of a running member, on a fake clock.
+import fs from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { resolveMemberSettings } from '../../../../store/member/options.js';
 import { MembershipGuard } from '../../../../store/member/start/membership-guard.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { useFiles } from '../../../support/use-files.js';
 import { diskCases, targetCases, urlOf } from './start-cases.js';
 
 const hourMs = 3_600_000;
 const caller = { urls: [urlOf('a')], hasLeader: true };
 
-function startGuard(diskName, targetName, overrides = {}) {
+function startGuard(diskName, targetName, { isCreated = false, ...overrides } = {}) {
   const { clusterId, memberId, membership, self, peers, history, removedIds } = diskCases[diskName];
   const clock = new SteppedClock();
   const stopping = new AbortController();
@@ -37,7 +39,8 @@ function startGuard(diskName, targetName, overrides = {}) {
     onNotice: (message) => run.notices.push(message),
     ...overrides,
   });
-  run.guard = new MembershipGuard({ options, replica: run.replica, clock }, () => 'this process');
+  const deps = { options, replica: run.replica, clock, isCreated };
+  run.guard = new MembershipGuard(deps, () => 'this process');
   void run.guard.watchTarget(targetCases[targetName], stopping.signal);
   return run;
 }
@@ -140,14 +143,72 @@ it('a member with peers warns of a target that stays down, and then asks only ho
   expect(run.questions).toBe(2);
 });
 
-it('a caller without a valid certificate can stop a member only before it is ready', async () => {
-  const unverified = { urls: [], hasLeader: false, isUnverified: true };
-  const starting = startGuard('alone', 'none', { join: undefined });
-  starting.guard.onForeignCaller(unverified);
-  expect(starting.failures).toEqual([expect.stringContaining('another member expects a member')]);
+const unverified = { urls: [], hasLeader: false, isUnverified: true };
+const refusal = expect.stringContaining('expects a member of its cluster');
 
-  const { guard, clock, stopping, failures } = startGuard('alone', 'none', { join: undefined });
-  await Promise.all([guard.waitForCallers(stopping.signal), clock.settle(250)]);
+async function startServing(disk, overrides) {
+  const run = startGuard(disk, 'none', { join: undefined, ...overrides });
+  await Promise.all([run.guard.waitForCallers(run.stopping.signal), run.clock.settle(3_000)]);
+  return run;
+}
+
+async function keepCalling({ guard, clock }, from, durationMs, intervalMs = 1_000) {
+  for (let elapsedMs = 0; elapsedMs <= durationMs; elapsedMs += intervalMs) {
+    guard.onForeignCaller(from);
+    await clock.settle(intervalMs);
+  }
+}
+
+it('an unverified caller fails the start of a member that is alone', () => {
+  const { guard, failures } = startGuard('alone', 'none', { join: undefined });
   guard.onForeignCaller(unverified);
-  expect(failures).toEqual([]);
+  expect(failures).toEqual([refusal]);
 });
+
+it('an unverified caller stops the run that created the cluster, however late', async () => {
+  const run = await startServing('alone', { isCreated: true });
+  await run.clock.settle(1_000 * hourMs);
+  await keepCalling(run, unverified, 5_000);
+  expect(run.failures).toEqual([refusal]);
+});
+
+it.each([
+  ['an established server', 'alone', false, 1],
+  ['a first member that has a joiner', 'alone, with a removal in its log', true, 1],
+  ['a member whose peers were removed', 'alone after removals', true, 0],
+  ['a restored server', 'restored', false, 0],
+  ['a member with peers', 'with peers', true, 0],
+])('an unverified caller does not stop %s', async (_, disk, isCreated, noticeCount) => {
+  const run = await startServing(disk, { isCreated });
+  await keepCalling(run, unverified, 60_000);
+  expect([run.failures, run.notices.length]).toEqual([[], noticeCount]);
+});
+
+it('a verified caller stops an established server', async () => {
+  const run = await startServing('alone');
+  await keepCalling(run, caller, 5_000);
+  expect(run.failures).toEqual([refusal]);
+});
+
+it.each([caller, unverified])('calls that end soon or are rare stop nothing: %j', async (from) => {
+  const run = await startServing('alone', { isCreated: true });
+  await keepCalling(run, from, 4_000);
+  await run.clock.settle(3_000);
+  await keepCalling(run, from, 60_000, 4_000);
+  expect(run).toMatchObject({ failures: [], notices: [] });
+});
+
+it.each([
+  ['the run that created the cluster', true, [refusal]],
+  ['the start of an established server', false, []],
+])(
+  'after a caller has stopped %s, it can stop the next run: %s',
+  async (_, isCreated, failures) => {
+    useFiles({});
+    fs.mkdirSync('member');
+    startGuard('alone', 'none', { dataDir: '.', isCreated }).guard.onForeignCaller(unverified);
+    const next = await startServing('alone', { dataDir: '.' });
+    await keepCalling(next, unverified, 5_000);
+    expect(next.failures).toEqual(failures);
+  },
+);
