@@ -258,7 +258,7 @@ async function prepareCluster(
   const withRetry = <T>(step: () => Promise<T>): Promise<T> =>
     retryUntilStoreAvailable(step, clock, starting);
   const caBundle = await withRetry(() => host.openCaBundle(config, context, deps.layout.root, pki));
-  await withRetry(() => host.openServiceAccountTokens(config, context, deps));
+  await host.openServiceAccountTokens(config, context, deps);
   const enabled = [...coreControllers, ...controllers];
   const seeds = enabled.flatMap((controller) => controller.seeds?.({ rootCa: caBundle }) ?? []);
   const createDefaults = () => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]);

@@ -26,6 +26,10 @@ import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js'
 import { readFlagFile } from '../flag-files.js';
 import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.js';
 import type { CaBundleDeps } from '../certs/ca-bundle.js';
+import type { ServerContext } from '../server-context.js';
+import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.js';
+
+type KeysContext = CaBundleDeps & Pick<ServerContext, 'starting'>;
 
 const publicKeys: SharedPemType = {
   keyPrefix: '.service-account-keys',
@@ -42,12 +46,12 @@ function parseKeysOrEmpty(pem: string): readonly ServiceAccountKey[] {
 }
 
 /**
- * Enables issuing and verifying ServiceAccount tokens.
+ * Enables issuing and verifying ServiceAccount tokens. It waits for a quorum.
  * @throws UsageError if a key file is unreadable or invalid.
  */
 export async function openServiceAccountTokens(
   config: Config,
-  context: CaBundleDeps,
+  context: KeysContext,
   deps: ApiDeps,
 ): Promise<void> {
   const client = localClient(deps, apiServer, { manager: 'kube-apiserver' });
@@ -70,7 +74,7 @@ export function createObjectFinder({
 
 async function openKeys(
   config: Config,
-  { store, clock, lifetime, log }: CaBundleDeps,
+  { store, clock, lifetime, log, starting }: KeysContext,
   root: string,
 ): Promise<() => ServiceAccountKeySet> {
   const { keyFiles } = config.accountTokens;
@@ -124,7 +128,9 @@ async function openKeys(
     const options = { clock, signal, log, flag, paths: [path], read, onChange: () => undefined };
     void watchFiles(options, [pem]);
   }
-  if (!config.inMemory) setPeerKeys(await publishAndWatch(sharingOptions));
+  // Only this step is retried, because each attempt at the others would add its file watchers.
+  const publish = (): Promise<readonly string[]> => publishAndWatch(sharingOptions);
+  if (!config.inMemory) setPeerKeys(await retryUntilStoreAvailable(publish, clock, starting));
   return () => keys;
 }
 

@@ -9,6 +9,7 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { WatchesSuspendedError } from '../../../apiserver/storage/store-errors.js';
 import { ClusterError } from '../../cluster-error.js';
 import {
   inApplyOrder,
@@ -24,6 +25,13 @@ export interface InitialObjects {
   readonly objects: readonly ManifestSource[];
 }
 
+interface ApplyOptions {
+  /** An aborted signal ends the wait for CRDs without an error. */
+  readonly signal?: AbortSignal;
+  /** Repeats an idempotent step that an outage of the store has interrupted. */
+  readonly retry: (step: () => Promise<void>) => Promise<void>;
+}
+
 const writeOptions = { fieldManager: 'frontdesk', fieldValidation: 'Strict' } as const;
 
 /** Concurrent writes share a commit, which halves their cost. */
@@ -32,18 +40,18 @@ const maxBatchSize = 50;
 /** Manifests that were exported from another cluster carry these fields. */
 const serverFields = ['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'managedFields'];
 
-/** Rejects with ClusterError. An aborted signal ends the wait for CRDs without an error. */
+/** Rejects with ClusterError. */
 export async function createInitialObjects(
   client: LocalClient,
   { crds, objects }: InitialObjects,
-  signal?: AbortSignal,
+  options: ApplyOptions,
 ): Promise<void> {
   const [definitions, others] = await Promise.all([
     forOption('crds', loadCrds(crds)),
     forOption('objects', loadSources(objects)),
   ]);
-  await forOption('crds', applyManifests(client, definitions, signal));
-  await forOption('objects', applyManifests(client, inApplyOrder(others), signal));
+  await forOption('crds', applyManifests(client, definitions, options));
+  await forOption('objects', applyManifests(client, inApplyOrder(others), options));
 }
 
 /** Attributes a failure to the option that caused it. */
@@ -67,14 +75,16 @@ async function loadCrds(sources: readonly ManifestSource[]): Promise<SourceManif
 export async function applyManifests(
   client: LocalClient,
   manifests: readonly SourceManifest[],
-  signal?: AbortSignal,
+  { signal, retry }: ApplyOptions = { retry: (step) => step() },
 ): Promise<void> {
   for (const batch of batchesOf(manifests)) {
-    const outcomes = await Promise.allSettled(batch.map((manifest) => applyOne(client, manifest)));
+    const outcomes = await Promise.allSettled(
+      batch.map((manifest) => applyOne(client, manifest, retry)),
+    );
     // The error to report is the first in file order, not the first in time.
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     const crds = batch.map(({ object }) => object).filter(isCrd);
-    await waitUntilEstablished(client, crds, signal);
+    await retry(() => waitUntilEstablished(client, crds, signal));
   }
 }
 
@@ -95,10 +105,16 @@ function* batchesOf(manifests: readonly SourceManifest[]): Iterable<readonly Sou
   if (batch.size > 0) yield [...batch.values()];
 }
 
-async function applyOne(client: LocalClient, { object, source }: SourceManifest): Promise<void> {
+async function applyOne(
+  client: LocalClient,
+  { object, source }: SourceManifest,
+  retry: ApplyOptions['retry'],
+): Promise<void> {
   try {
-    const stored = await createOrUpdate(client, withoutServerFields(object));
-    await writeStatus(client, object, stored);
+    await retry(async () => {
+      const stored = await createOrUpdate(client, withoutServerFields(object));
+      await writeStatus(client, object, stored);
+    });
   } catch (cause) {
     const name = object.metadata.name ?? '';
     throw new Error(`${source}: ${object.kind} ${name}: ${errorMessage(cause)}`, { cause });
@@ -169,4 +185,5 @@ async function waitUntilEstablished(
     if (isEstablished(object)) pending.delete(object.metadata.name);
     if (pending.size === 0) return;
   }
+  if (!signal?.aborted) throw new WatchesSuspendedError('the watch of the CRDs has ended');
 }

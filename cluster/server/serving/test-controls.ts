@@ -16,6 +16,7 @@ import type { TestControls } from '../../test-controls/test-controls.js';
 import { readFlagFile } from '../flag-files.js';
 import { takeResetPoint } from '../../test-controls/reset.js';
 import type { ServerContext } from '../server-context.js';
+import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.js';
 
 /** Returns a function that starts the log at its first call, and always returns the same log. */
 function lazyRequestLog(deps: ApiDeps, hooks: TestHooks): () => Promise<RequestLog> {
@@ -75,7 +76,10 @@ export async function prepareForTests(
   if (context.initialObjects !== undefined) {
     const { createInitialObjects } = await import('../initial-objects/initial-objects.js');
     const external = localClient(deps, admin, { ...options, isExternal: true });
-    await createInitialObjects(external, context.initialObjects, context.starting);
+    await createInitialObjects(external, context.initialObjects, {
+      signal: context.starting,
+      retry: (step) => retryUntilStoreAvailable(step, context.clock, context.starting),
+    });
     context.starting.throwIfAborted();
   }
   const startRequestLog = lazyRequestLog(deps, hooks);

@@ -2,6 +2,7 @@
 // retried, because a failed write may have been committed. Startup steps are idempotent, so they
 // are retried as a whole.
 import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
+import { WatchesSuspendedError } from '../../../apiserver/storage/store-errors.js';
 import type { NoLeaderTimeout } from './no-leader-timeout.js';
 import {
   StoreError,
@@ -23,6 +24,7 @@ const transientCodes: readonly StoreErrorCode[] = [
   'no-leader',
   'not-leader',
   'timeout',
+  'timeout-leader-lost',
 ];
 
 export class ReadRetryStore extends StoreDecorator {
@@ -60,8 +62,8 @@ async function retryRead<T>(read: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Retries a startup step on transient store errors. Rejects on any other error or when `signal`
- * aborts.
+ * Retries a startup step while the store is unavailable or overloaded. A write that failed may have
+ * been committed, so the step must be idempotent. Rejects on any other error or when `signal` aborts.
  */
 export async function retryUntilStoreAvailable<T>(
   step: () => Promise<T>,
@@ -72,7 +74,11 @@ export async function retryUntilStoreAvailable<T>(
     try {
       return await step();
     } catch (error) {
-      if (signal.aborted || !isTransientStoreError(error)) throw error;
+      const isRetryable =
+        isTransientStoreError(error) ||
+        storeCodeOf(error) === 'too-many-requests' ||
+        error instanceof WatchesSuspendedError;
+      if (signal.aborted || !isRetryable) throw error;
       await sleep(clock, retryDelayMs);
       signal.throwIfAborted();
     }
@@ -81,6 +87,11 @@ export async function retryUntilStoreAvailable<T>(
 
 /** Accepts a StoreError, or an API error that wraps one. */
 export function isTransientStoreError(error: unknown): boolean {
+  const code = storeCodeOf(error);
+  return code !== undefined && transientCodes.includes(code);
+}
+
+function storeCodeOf(error: unknown): StoreErrorCode | undefined {
   const found = error instanceof Error && !(error instanceof StoreError) ? error.cause : error;
-  return found instanceof StoreError && transientCodes.includes(found.code);
+  return found instanceof StoreError ? found.code : undefined;
 }

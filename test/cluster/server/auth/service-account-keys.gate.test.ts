@@ -95,6 +95,7 @@ describe('the ServiceAccount signing key', () => {
         store: fixture.store,
         clock: fixture.clock,
         lifetime: { signal: fixture.signal },
+        starting: fixture.signal,
 
         log: () => undefined,
         credentials: {
@@ -139,6 +140,7 @@ describe('the ServiceAccount signing key', () => {
       store: fixture.store,
       clock: fixture.clock,
       lifetime: { signal: fixture.signal },
+      starting: fixture.signal,
       log: (message: string) => log.push(message),
       credentials: { tokens: [], clientAuthorities: [], proxyAuthorities: [], serving: undefined },
     };

@@ -80,7 +80,13 @@ describe('a startup step', () => {
   it('waits for the quorum', async () => {
     const clock = new SteppedClock(0);
     const noLeader = new StoreError('no-leader', { cause: new Error('cannot reach b') });
-    const failures = [new StoreError('timeout'), asApi('leader-changed'), noLeader];
+    const failures = [
+      new StoreError('timeout'),
+      asApi('leader-changed'),
+      asApi('timeout-leader-lost'),
+      asApi('too-many-requests'),
+      noLeader,
+    ];
     const done = retryUntilStoreAvailable(step(failures), clock, new AbortController().signal);
     for (let i = 0; i < failures.length; i++) {
       await turn();
