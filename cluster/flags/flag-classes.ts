@@ -18,6 +18,9 @@ export const flagClasses = {
     'enable-bootstrap-token-auth',
     'authentication-config',
     'authentication-token-webhook-config-file',
+    'authentication-token-webhook-version',
+    'authentication-token-webhook-cache-ttl',
+    'oidc-ca-file',
     'oidc-issuer-url',
     'oidc-client-id',
     'oidc-username-claim',
@@ -43,6 +46,9 @@ export const flagClasses = {
     'authorization-config',
     'authorization-policy-file',
     'authorization-webhook-config-file',
+    'authorization-webhook-version',
+    'authorization-webhook-cache-authorized-ttl',
+    'authorization-webhook-cache-unauthorized-ttl',
     'enable-admission-plugins',
     'disable-admission-plugins',
     'admission-control-config-file',
@@ -62,7 +68,25 @@ export const flagClasses = {
     'simulation-strict',
     'simulation-timing',
     'pod-behavior-file',
+    'enable-priority-and-fairness',
+    'request-timeout',
+    'min-request-timeout',
+    'enable-test-controls',
+    'watch-lag',
+    'test-rules-file',
+    // Connections from clients, and to kubelets and extension API servers.
+    'tls-cert-file',
+    'kubelet-client-certificate',
+    'kubelet-certificate-authority',
+    'kubelet-preferred-address-types',
+    'kubelet-timeout',
+    'proxy-client-cert-file',
+    'aggregator-reject-forwarding-redirect',
+    // The audit log, which would lack the requests that one member serves.
+    'audit-log-path',
+    'audit-policy-file',
     // The store.
+    'encryption-provider-config-automatic-reload',
     'quota-backend-bytes',
     'max-request-bytes',
     'max-txn-ops',
@@ -73,6 +97,9 @@ export const flagClasses = {
     'election-timeout',
     'corrupt-check-time',
   ],
+
+  /** It should agree, except for each member's own names. See storage-backend/shared-sans.ts. */
+  partlyLocal: ['tls-san'],
 
   local: [
     // Addresses, and the member's identity.
@@ -95,11 +122,8 @@ export const flagClasses = {
     'in-memory',
     'kubeconfig',
     'cert-dir',
-    'tls-san',
-    'tls-cert-file',
     'tls-private-key-file',
     'service-account-signing-key-file',
-    'encryption-provider-config-automatic-reload',
     'peer-cert-file',
     'peer-key-file',
     'peer-trusted-ca-file',
@@ -115,21 +139,9 @@ export const flagClasses = {
     'snapshot-dir',
     'snapshot-retention',
     // How it connects to other servers.
-    'oidc-ca-file',
-    'authentication-token-webhook-version',
-    'authentication-token-webhook-cache-ttl',
-    'authorization-webhook-version',
-    'authorization-webhook-cache-authorized-ttl',
-    'authorization-webhook-cache-unauthorized-ttl',
     'webhook-service-url',
-    'kubelet-client-certificate',
     'kubelet-client-key',
-    'kubelet-certificate-authority',
-    'kubelet-preferred-address-types',
-    'kubelet-timeout',
-    'proxy-client-cert-file',
     'proxy-client-key-file',
-    'aggregator-reject-forwarding-redirect',
     // An external etcd, which a member does not have.
     'etcd-servers',
     'etcd-cafile',
@@ -142,21 +154,16 @@ export const flagClasses = {
     // Its limits.
     'max-requests-inflight',
     'max-mutating-requests-inflight',
-    'enable-priority-and-fairness',
     'max-connections',
     'disable-http2-serving',
     'http2-max-streams-per-connection',
-    'request-timeout',
-    'min-request-timeout',
     // Its logs.
-    'audit-log-path',
     'audit-log-maxsize',
     'audit-log-maxbackup',
     'audit-log-maxage',
     'audit-log-compress',
-    'audit-policy-file',
     'tracing-config-file',
-    // Its process, and tests.
+    // Its process, and its initial objects.
     'shutdown-delay-duration',
     'ready-format',
     'exit-with-parent',
@@ -165,11 +172,15 @@ export const flagClasses = {
     'console-port',
     'crds',
     'objects',
-    'enable-test-controls',
-    'watch-lag',
-    'test-rules-file',
   ],
 } as const satisfies Readonly<Record<string, readonly FlagName[]>>;
+
+/** The first issuer signs tokens, the first range is the primary IP family, and the first type is tried first. */
+const orderedLists = [
+  'service-account-issuer',
+  'service-cluster-ip-range',
+  'kubelet-preferred-address-types',
+] as const;
 
 /**
  * Returns the flags that should agree, as text that is the same if their effect is. Paths are local
@@ -185,5 +196,12 @@ export function describeSharedFlags(
     if (flags[name].value.startsWith('FILE')) return 'set';
     return typeof value === 'string' ? value : items.sort().join();
   };
-  return Object.fromEntries(flagClasses.shouldAgree.map((name) => [name, describe(name)]));
+  const settings = Object.fromEntries(
+    flagClasses.shouldAgree.map((name) => [name, describe(name)]),
+  );
+  for (const name of orderedLists) {
+    const items = values[name] ?? [];
+    if (items.length > 1) settings[`${name}, in order,`] = items.join();
+  }
+  return settings;
 }

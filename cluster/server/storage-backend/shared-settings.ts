@@ -4,22 +4,27 @@ import { compareKeys, type KeySummary } from '../../../apiserver/encryption/key-
 import type { PublishedSettings, SettingDifference, SharedSettings } from '../../../store/index.js';
 import type { Config } from '../../flags/config.js';
 import { flagClasses } from '../../flags/flag-classes.js';
+import { compareSans, describeSans, type MemberSans } from './shared-sans.js';
 
 interface EncryptionKeys {
   readonly summarize: () => KeySummary;
 }
 
 const encryptionFlag = 'encryption-provider-config';
+const sansFlag = 'tls-san';
 const mustAgree: readonly string[] = flagClasses.mustAgree;
 
 export class MemberSharedSettings implements SharedSettings {
   readonly #config: Config;
   readonly #encryption: EncryptionKeys | undefined;
+  /** Undefined if the operator supplies the serving certificate. */
+  readonly #sans: MemberSans | undefined;
   #layout: Config['storageLayout'] | undefined;
 
   constructor(config: Config, encryption: EncryptionKeys | undefined) {
     this.#config = config;
     this.#encryption = encryption;
+    this.#sans = config.servingFiles ? undefined : describeSans(config);
     // With the default, a joining member takes whichever layout the cluster has.
     if (config.storageLayout !== 'frontdesk') this.#layout = config.storageLayout;
   }
@@ -29,6 +34,7 @@ export class MemberSharedSettings implements SharedSettings {
       ...this.#config.sharedFlags,
       'etcd-prefix': this.#config.keyRoot,
       ...(this.#layout && { 'storage-layout': this.#layout }),
+      ...(this.#sans && { [sansFlag]: JSON.stringify(this.#sans) }),
       [encryptionFlag]: JSON.stringify(this.#encryption?.summarize() ?? []),
     };
   }
@@ -40,6 +46,9 @@ export class MemberSharedSettings implements SharedSettings {
       const theirValue = theirs[flag];
       if (theirValue === undefined || theirValue === ourValue) return [];
       if (flag === encryptionFlag) return compareEncryption(name, ourValue, theirValue);
+      // Safe because `read` has written it.
+      if (flag === sansFlag && this.#sans)
+        return compareSans(name, this.#sans, JSON.parse(theirValue) as MemberSans);
       const text = `its --${flag} is ${theirValue}, and ${name}'s is ${ourValue}`;
       return [{ mustAgree: mustAgree.includes(flag), text }];
     });

@@ -84,6 +84,8 @@ it('each flag that the members of a cluster compare has a case, or stores nothin
     /^(anonymous-auth|token-auth-file|enable-bootstrap-token-auth|api-audiences)$/,
     /^(authentication|authorization|oidc|service-account|simulation)-/,
     /admission|toleration|compaction/,
+    /^(kubelet|audit|proxy|aggregator|tls)-|request-timeout|test-|automatic-reload/,
+    /^(enable-priority-and-fairness|watch-lag)$/,
     /^(allow-privileged|feature-gates|enable-aggregation|event-ttl|controllers|pod-behavior-file)$/,
     /^(quota-backend-bytes|max-request-bytes|max-txn-ops)$/,
     /^(heartbeat-interval|election-timeout|corrupt-check-time)$/,

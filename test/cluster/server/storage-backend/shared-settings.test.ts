@@ -26,6 +26,51 @@ describe('the comparison of flags', () => {
     expect(settingsOf().compare(settingsOf(flag).read())).toEqual([{ mustAgree, text }]);
   });
 
+  it.each([
+    ['--audit-log-path=audit.log', '--audit-log-path is set'],
+    ['--kubelet-certificate-authority=ca.crt', '--kubelet-certificate-authority is set'],
+    ['--tls-san=lb.example.test', "its --tls-san has lb.example.test, and b's does not"],
+  ])('finds %s', (flag, text) => {
+    expect(settingsOf().compare(settingsOf(flag).read())).toEqual([
+      { mustAgree: false, text: expect.stringContaining(text) },
+    ]);
+  });
+
+  it('finds another order of issuers, of which the first signs', () => {
+    const [ours, theirs] = [
+      ['x', 'y'],
+      ['y', 'x'],
+    ].map((hosts) =>
+      settingsOf(...hosts.map((host) => `--service-account-issuer=https://${host}`)),
+    );
+    expect(ours.compare(theirs.read()).map(({ text }) => text)).toEqual([
+      "its --service-account-issuer, in order, is https://y,https://x, and b's is https://x,https://y",
+    ]);
+  });
+
+  it.each([
+    ['lb.test', 'lb.test', []],
+    ['lb.test,b.example.test,10.1.0.2', 'api-a.example.test,10.1.0.1,lb.test,localhost', []],
+    ['a.example.test,b.example.test', 'a.example.test,b.example.test', []],
+    [
+      '10.1.0.10,b.example.test',
+      'a.example.test',
+      ["its --tls-san lacks 10.1.0.10, which b's has"],
+    ],
+    [
+      'new.test',
+      'old.test',
+      [
+        "its --tls-san has old.test, and b's does not",
+        "its --tls-san lacks new.test, which b's has",
+      ],
+    ],
+  ])("compares b's --tls-san=%s with a's %s, except for their own names", (ours, theirs, texts) => {
+    const a = settingsOf('--name=a', '--advertise-address=10.1.0.1', `--tls-san=${theirs}`);
+    const b = settingsOf('--advertise-address=10.1.0.2', `--tls-san=${ours}`);
+    expect(b.compare(a.read()).map(({ text }) => text)).toEqual(texts);
+  });
+
   it('ignores local flags, and settings that only one release knows', () => {
     const { 'event-ttl': _, ...theirs } = settingsOf('--secure-port=1', '--data-dir=x').read();
     expect(settingsOf().compare({ ...theirs, 'future-flag': 'on' })).toEqual([]);
