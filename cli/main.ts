@@ -1,6 +1,8 @@
 #!/usr/bin/env node
 // The CLI entry point. The build makes it CommonJS, which saves the start of Node.js's ES module
 // loader, so it has no top-level await.
+import { hideSecretArguments } from '../runtime/process/hide-secret-arguments.js';
+import { ignoreDebugSignal } from '../runtime/process/ignore-debug-signal.js';
 import { isServerCommand } from './command-name.js';
 import { embeddedStoreVariable, hasEtcdVariables } from './envtest/embedded-store.js';
 import { loadBundle } from './process/load-bundle.js';
@@ -24,4 +26,6 @@ async function main(argv: readonly string[]): Promise<void> {
   if (isServerCommand(argv)) setTimeout(() => process.exit(), exitGraceMs).unref();
 }
 
+ignoreDebugSignal();
+hideSecretArguments();
 void main(process.argv.slice(2));

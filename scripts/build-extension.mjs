@@ -59,7 +59,11 @@ const client = writeBundle({
 const server = writeBundle({
   ...editorOptions,
   stdin: {
-    contents: "import { lsp } from './cli/lsp/lsp.ts'; await lsp(process.argv.slice(2));",
+    contents: `
+      import { lsp } from './cli/lsp/lsp.ts';
+      import { ignoreDebugSignal } from './runtime/process/ignore-debug-signal.ts';
+      ignoreDebugSignal();
+      await lsp(process.argv.slice(2));`,
     resolveDir: root,
   },
   outfile: join(outdir, 'server/lsp.mjs'),

@@ -14,7 +14,7 @@ import {
 } from '../../cluster/server/certs/join-credentials.js';
 import { peersUseClusterCa } from '../../cluster/server/certs/member-tls.js';
 import { shellQuote } from '../../runtime/shell/shell-quote.js';
-import { systemClock } from '../../runtime/time/clock.js';
+import { systemClock, systemTimeMs } from '../../runtime/time/clock.js';
 import {
   BootstrapError,
   isSameDirectory,
@@ -31,6 +31,7 @@ import {
   TokenRejectedError,
 } from '../client/token-credentials.js';
 import { logLine } from '../output/stderr-log.js';
+import { isShownByAncestor } from '../process/parent-pids.js';
 
 /** A token and a kubeconfig each provide these. */
 interface JoinSource {
@@ -63,6 +64,12 @@ async function openSource(
     const checkExpiry = createExpiryCheck(value, systemClock, logLine);
     return { name: value, kubeconfig: value, client, requestCa: () => client.ca(), checkExpiry };
   }
+  // A process can hide only its own command line.
+  if (systemTimeMs() < token.expiresAtMs && isShownByAncestor(token.secret))
+    logLine('the process list shows the token of --join', {
+      reason: 'it is on the command line of a parent process, such as npm, npx or sudo',
+      advice: 'restart this member with the token in a file, as --join=FILE, or in FRONTDESK_JOIN',
+    });
   const credentials = new TokenCredentials(token, dataDir, signal);
   // A member that has its data starts without the token, so nothing else would report it.
   if (existsSync(join(dataDir, 'member', 'wal')) && (await credentials.describeOtherCa()))

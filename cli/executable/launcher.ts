@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { getAsset } from 'node:sea';
 import { errorMessage } from '../../runtime/text/error-message.js';
 import { userCacheDir } from '../../runtime/files/user-cache-dir.js';
+import { hideSecretArguments } from '../../runtime/process/hide-secret-arguments.js';
+import { ignoreDebugSignal } from '../../runtime/process/ignore-debug-signal.js';
 import { ensureUnpacked } from './unpack.js';
 
 function unpack(): string {
@@ -32,6 +34,9 @@ function unpack(): string {
 }
 
 process.argv[1] = process.execPath;
+// The program does both too, but the first run unpacks it for some seconds before that.
+ignoreDebugSignal();
+hideSecretArguments();
 // The sandbox and the Pod network of `test-controller`, and the workers of `try`, start this
 // executable in place of `node SCRIPT`.
 const [, , script = ''] = process.argv;

@@ -34,6 +34,10 @@ export function findAncestorPids(parent: number = process.ppid): number[] {
   return chain;
 }
 
+/** Whether a wrapper that has started this process, such as npm or sudo, has `text` on its command line. */
+export const isShownByAncestor = (text: string): boolean =>
+  findAncestorPids().some((pid) => readCommandLine(pid).includes(text));
+
 /** Whether every process in a chain from `findAncestorPids` is still running. */
 export function areAllRunning(chain: readonly number[]): boolean {
   // An orphaned process is reparented.

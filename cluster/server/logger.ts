@@ -83,6 +83,7 @@ export const logMessages = {
   'this member can serve again': 'info',
   'another member has different settings': 'warn',
   'the peer certificate lacks an advertised address': 'warn',
+  'the process list shows the token of --join': 'warn',
   'waiting for the server of --join': 'warn',
   'the client certificate of --join must be renewed': 'warn',
   "the token of --join is not for this member's CA": 'warn',

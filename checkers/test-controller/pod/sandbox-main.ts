@@ -7,6 +7,7 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
+import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.js';
 import { restoreNodeVariables } from './node-variables.js';
 import { startRelay } from './relay.js';
 
@@ -39,5 +40,6 @@ async function main({ api, exposed, command }: SandboxInput): Promise<void> {
     .on('exit', (code, signal) => process.exit(code ?? exitCodeOfSignal(signal ?? 'SIGKILL')));
 }
 
+ignoreDebugSignal();
 // Safe because controller-sandbox.ts writes the argument.
 void main(JSON.parse(process.argv.at(-1) ?? '') as SandboxInput);

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.js';
 import { errorMessage } from '../../../runtime/text/error-message.js';
 import { startRelay, type Relay } from '../pod/relay.js';
 import { answerQuery } from './dns.js';
@@ -68,6 +69,7 @@ function handle(request: NetworkRequest): Promise<void> {
   }
 }
 
+ignoreDebugSignal();
 // The channel closes when frontdesk ends, even by SIGKILL.
 process.on('disconnect', () => process.exit());
 process.on('message', ({ id, request }: { id: number; request: NetworkRequest }) => {

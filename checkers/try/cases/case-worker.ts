@@ -1,6 +1,7 @@
 // The child process that runs cases for worker-pool.ts, one at a time. The process cleans up and
 // exits when the pool disconnects, which also happens if the pool's process is killed.
 import { describeFailure } from '../../../client/describe-failure.js';
+import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.js';
 import { resolveOptions } from '../input/options.js';
 import type { Reading } from '../../repository/files/readings.js';
 import { reportOfRefusal } from '../report/build-report.js';
@@ -8,6 +9,7 @@ import { runCase } from './run-case.js';
 import type { CaseRequest, CaseResult } from './worker-pool.js';
 
 // Users cannot act on the deprecation warnings of dependencies.
+ignoreDebugSignal();
 process.noDeprecation = true;
 
 const stopping = new AbortController();

@@ -1,5 +1,6 @@
 // etcd's unauthenticated status endpoints: /version, /health (since etcd 3.0), and /livez and
 // /readyz with a subpath per check (since 3.5.11).
+import { maskSecretArguments } from '../../../runtime/process/hide-secret-arguments.js';
 import { StoreError } from '../../errors.js';
 import type { MemberApi } from '../../member-api.js';
 import { clusterVersion, etcdVersion, storageVersion } from '../version.js';
@@ -54,7 +55,7 @@ async function variablesPage(node: MemberApi): Promise<Page> {
   const { leader, raftTerm, raftIndex, raftAppliedIndex } = await node.maintenance.status();
   const { rss, heapUsed, heapTotal } = process.memoryUsage();
   const variables = {
-    cmdline: process.argv,
+    cmdline: maskSecretArguments(process.argv),
     memstats: { Sys: rss, HeapAlloc: heapUsed, HeapSys: heapTotal },
     'raft.status': {
       id: memberId.toString(16),
