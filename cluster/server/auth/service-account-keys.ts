@@ -26,10 +26,12 @@ import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js'
 import { readFlagFile } from '../flag-files.js';
 import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.js';
 import type { CaBundleDeps } from '../certs/ca-bundle.js';
-import type { ServerContext } from '../server-context.js';
 import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.js';
 
-type KeysContext = CaBundleDeps & Pick<ServerContext, 'starting'>;
+interface KeysContext extends CaBundleDeps {
+  /** Ends the wait for a quorum. */
+  readonly starting: AbortSignal;
+}
 
 const publicKeys: SharedPemType = {
   keyPrefix: '.service-account-keys',
