@@ -13,7 +13,8 @@ export function runCommand(command, args) {
   const { status, error, stdout, stderr } = spawnSync(command, args, {
     cwd: root,
     encoding: 'utf8',
-    env: { ...process.env, FRONTDESK_PREPARING: '1' },
+    // An install triggers the package's `prepare` script, which then must not start another one.
+    env: command === 'npm' ? { ...process.env, FRONTDESK_PREPARING: '1' } : process.env,
     // On Windows npm is a batch file, which needs a shell.
     shell: process.platform === 'win32' && command === 'npm',
   });

@@ -54,6 +54,7 @@ export const keywords: Record<string, string> = {
   'run-a-server.html#certificate-renewal': 'rotate expired expiry validity',
   'run-a-server.html#controllers': 'disable garbage collection owner reference cascade',
 
+  'test-in-any-language.html#the-request-log': 'find failed rejected denied request',
   'test-in-go.html#test-in-go-with-envtest':
     'controller-runtime kubebuilder ginkgo setup-envtest timeout waiting for process',
   'test-in-javascript.html#isolate-tests': 'parallel cleanup',
@@ -77,6 +78,7 @@ export const keywords: Record<string, string> = {
   'upgrade-frontdesk.html#upgrade-a-single-server': 'update downgrade',
   'upgrade-frontdesk.html#rollback-of-a-cluster': 'downgrade revert',
   'work-with-etcd.html#enable-the-etcd-api': 'etcdctl embedded',
+  'use-the-console.html#attach-the-console-to-a-server': 'dashboard gui web ui browser',
 
   'compatibility.html#choose-a-release': 'specify kubernetes version',
   'compatibility.html#feature-gates-and-api-versions': 'alpha beta',

@@ -150,6 +150,10 @@ describeWithBrowser('the website', (executablePath) => {
       ['etcdserver: request timed out', 'troubleshoot.html#the-store-is-slow-or-stalled'],
       ['db size keeps increasing', 'troubleshoot.html#the-database-file-does-not-shrink'],
       ['no space left on device', 'troubleshoot.html#the-disk-is-full'],
+      ['dashboard', 'use-the-console.html#attach-the-console-to-a-server'],
+      ['gui', 'use-the-console.html#attach-the-console-to-a-server'],
+      ['web ui', 'use-the-console.html#attach-the-console-to-a-server'],
+      ['find a failed request', 'test-in-any-language.html#the-request-log'],
       ['corrupted WAL', 'back-up-and-restore.html#recover-from-a-damaged-file'],
     ])('answers "%s" with %s first', async (query, section) => {
       await ui.page.locator('#localsearch-input').fill(query);
