@@ -35,6 +35,7 @@ export async function blame(argv: readonly string[], host: ClientHost): Promise<
     const advice = `was deleted in revision ${deletedAtRevision}; ${formatAtCommand(host.shell, lastRevision)} shows the state before that`;
     throw new Error(deletedAtRevision === 0 ? `there is no ${name}` : `${name} ${advice}`);
   }
+  if (object.kind === 'Secret') host.protectStdout?.();
   host.stdout(formatBlame(object, node, host.screen));
   return 0;
 }

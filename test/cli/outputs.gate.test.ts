@@ -29,7 +29,8 @@ itRuns(
   `
   umask 022
   mkdir repository; cd repository; git init --quiet
-  start_server
+  start_server --audit-log-path=audit.log
+  cp audit.log audit-2026-11-22T10-15-00.250.log.gz
   frontdesk create secret generic a --from-literal=a=b -o yaml > created
   frontdesk snapshot key >> key
   frontdesk snapshot save - > streamed
@@ -38,6 +39,7 @@ itRuns(
   frontdesk get secret a -o jsonpath={.data.a} > value
   frontdesk get --raw /api/v1/secrets > raw
   frontdesk inspect secret a > stored
+  frontdesk blame secret/a > blamed
   frontdesk get secrets > table
   frontdesk get namespaces -o yaml > namespaces
   [[ $(find . -maxdepth 1 -type f -perm /077 | sort | xargs) == './namespaces ./table' ]]

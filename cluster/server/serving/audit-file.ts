@@ -1,4 +1,6 @@
 // Opens the audit log, on a file or stdout, and loads the audit policy.
+import { realpathSync, statSync } from 'node:fs';
+import { parse } from 'node:path';
 import type { AuditRotation } from '../../flags/audit-flags.js';
 import type { Config } from '../../flags/config.js';
 import { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
@@ -7,6 +9,8 @@ import {
   defaultPolicy,
   parseAuditPolicy,
 } from '../../../apiserver/http/audit/policy.js';
+import { literalName } from '../../../runtime/files/git-ignore.js';
+import { excludeFromGit, protectDescriptor } from '../../../runtime/files/protect-secret.js';
 import { sleep, systemClock } from '../../../runtime/time/clock.js';
 import type { ServerContext } from '../server-context.js';
 import { readFlagFile, flagFileError } from '../flag-files.js';
@@ -37,6 +41,7 @@ export async function openAuditLog(
         );
   if (path === undefined) return undefined;
   const file = await openFile(path, rotation, context);
+  protectLog(path);
   const log = new AuditLog(file, policy, systemClock);
   log.onRejected = () => {
     logger('requests are refused because the audit log is stalled', { file: path });
@@ -53,6 +58,16 @@ export async function openAuditLog(
     await keepProcessAlive(log.close());
   });
   return log;
+}
+
+/** The log can hold stored objects. A new file is private, and an existing one keeps its mode. */
+function protectLog(path: string): void {
+  if (path === '-') protectDescriptor(process.stdout.fd);
+  else if (statSync(path).isFile()) {
+    const { name, ext } = parse(path);
+    const rotatedFiles = `${literalName(name)}-????-??-??T*${literalName(ext)}*`;
+    excludeFromGit(realpathSync(path), [rotatedFiles]);
+  }
 }
 
 /** Waits for the reader of a FIFO, which may start after the server. */

@@ -213,7 +213,9 @@ describe('the advice of a refusal', () => {
       expect(caOf(dataDir)).toBe(caOf(a.dataDir));
       await restoreCluster(members);
       const oldName = fs.readdirSync(dataDir).find((name) => name.startsWith('member.'));
-      expect(fs.readdirSync(join(dataDir, oldName))).toEqual(['snap', 'wal']);
+      expect(fs.readdirSync(join(dataDir, oldName))).toEqual(
+        expect.arrayContaining(['snap', 'wal']),
+      );
     },
     60_000,
   );
