@@ -39,6 +39,7 @@ const nodeOnlyFiles = [
   'controllers/certificates/',
   'controllers/cluster-authentication-trust',
   'cluster/server/certs/',
+  'cluster/server/storage-backend/shared-sans',
   'store/auth/token-option',
   'runtime/process/jose',
   'apiserver/kinds/validation/certificate-data',
@@ -60,6 +61,7 @@ const nodeOnlyFiles = [
   'store/data-dir',
   'store/import-etcd/',
   'store/member/member-storage',
+  'store/member/start/disputed-marker',
   'store/recovery/',
   'store/replace-member-dir',
   // The package's files, and those that flags name.

@@ -31,7 +31,8 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     memory: deps.memory,
     join: deps.join,
     sharedSettings: deps.sharedSettings,
-    stopsForForeignCallers: true,
+    // No other cluster can reach the playground, which is the host with its own storage.
+    stopsForForeignCallers: storage === undefined,
     beforeFirstWrite: firstCa && (() => firstCa.save()),
     ...(storage && { storage }),
     ...(deps.initialRevision !== undefined && { initialRevision: deps.initialRevision }),
