@@ -137,6 +137,10 @@ export class FaultyWatch implements WatchSink {
     return this.#sink.reserve?.(bytes);
   }
 
+  endReservation(): void {
+    this.#sink.endReservation?.();
+  }
+
   async drained(): Promise<void> {
     await (this.#delivering ?? this.#sink.drained?.());
   }

@@ -37,6 +37,7 @@ export class Memory {
 
   constructor({ isMonitored = false, clock = systemTimer }: MemoryOptions = {}) {
     this.responses = new ResponseBudget(clock);
+    this.responses.onGrowth = (bytes) => this.onCopy?.(bytes);
     this.isMonitored = isMonitored;
   }
 

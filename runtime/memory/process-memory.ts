@@ -121,7 +121,11 @@ export class ProcessMemory {
     const maxGarbageBytes = thresholds.maxGarbageShare * this.#containerLimitBytes;
     if (allocatedBytes - this.#liveBytes < maxGarbageBytes) return;
     const usage = this.measureContainer();
-    if (!usage || fractionOf(usage) <= thresholds.collectAbove) return;
+    if (usage === undefined) return;
+    // Garbage on V8's heap cannot reuse what malloc has freed, so the kernel's count matters too.
+    const isNearKill =
+      fractionOf({ ...usage, usedBytes: readAnonymousBytes() }) > thresholds.exhaustedAbove;
+    if (fractionOf(usage) <= thresholds.collectAbove && !isNearKill) return;
     this.#collector ??= exposeCollector();
     this.#collector();
     this.#liveBytes = measureAllocatedBytes();

@@ -17,8 +17,10 @@ export class ResponseBudget {
   /** Lists and ranges that were read from the store. */
   readonly large = new ResponseShare();
   /** The data that the etcd API's writes return. */
-  readonly writes = new ResponseShare(4);
+  readonly writes = new ResponseShare();
   readonly snapshots = new ResponseShare();
+  /** Called when a build has read further bytes, even if it must discard them. */
+  onGrowth: ((bytes: number) => void) | undefined;
   /** The number of clients that were disconnected. */
   evictedCount = 0;
   /** The number of requests that were refused after they had waited. */

@@ -100,6 +100,14 @@ export class ResponseHold {
     return this.#reserve(bytes, this.share, Infinity);
   }
 
+  /** Call it when a stream has caught up, so that the next one need not wait for the expiry. */
+  endReservation(): void {
+    this.#reservationSecondsLeft = Infinity;
+    this.#reservedBytes = 0;
+    this.#isAdmitted = false;
+    this.#updateCharge();
+  }
+
   #reserve(bytes: number, share: ResponseShare, maxSeconds: number): Promise<void> | undefined {
     const take = (): void => {
       this.#reservedBytes = Math.max(this.#reservedBytes, bytes);
@@ -154,6 +162,7 @@ export class ResponseHold {
   /** The oldest build of a share may always grow, which guarantees progress. */
   #checkGrowth(bytes: number): void {
     if (this.#isClosed) throw this.#owner.createError('closed');
+    this.#budget.onGrowth?.(bytes - this.#builtBytes);
     if (this.share === this.#budget.writes) return;
     const share = this.share === this.#budget.large ? this.share : this.#shareFor(bytes);
     if (share !== this.share || !this.#isAdmitted) {
@@ -236,10 +245,7 @@ export class ResponseHold {
     } else if (this.#queuePlace !== undefined) {
       if (--this.#queuePlace.secondsLeft <= 0) this.#leaveQueue('timeout');
     } else if (--this.#reservationSecondsLeft <= 0) {
-      this.#reservationSecondsLeft = Infinity;
-      this.#reservedBytes = 0;
-      this.#isAdmitted = false;
-      this.#updateCharge();
+      this.endReservation();
     } else if (this.#chargedBytes === 0 && this.#reservationSecondsLeft === Infinity) {
       // Tens of thousands of idle watches must cost a sweep nothing.
       this.#budget.untrack(this);

@@ -19,17 +19,15 @@ export class ResponseShare {
   usedBytes = 0;
   /** The responses that are being built, oldest first. */
   readonly builds = new Set<ResponseHold>();
-  readonly #maxBuilds: number;
   readonly #queue = new Map<ResponseHold, Waiter>();
   #isAdmitting = false;
 
-  /** @param maxBuilds A build leaves the queue only while fewer than this many are running. */
-  constructor(maxBuilds = 1) {
-    this.#maxBuilds = maxBuilds;
-  }
-
   get isFull(): boolean {
     return this.usedBytes >= this.limitBytes;
+  }
+
+  get isHalfFull(): boolean {
+    return 2 * this.usedBytes >= this.limitBytes;
   }
 
   /** True if a new response need not wait. */
@@ -37,8 +35,9 @@ export class ResponseShare {
     return !this.isFull && this.#queue.size === 0;
   }
 
+  /** A build that leaves the queue is the only one, so that it need not start again. */
   get canStartBuild(): boolean {
-    return this.builds.size < this.#maxBuilds;
+    return this.builds.size === 0;
   }
 
   get queuedCount(): number {

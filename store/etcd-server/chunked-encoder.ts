@@ -13,11 +13,12 @@ const bytesPerYield = 8 * 2 ** 20;
 const bytesPerElement = bytesPerYield / elementsPerYield;
 
 export async function encodeChunked(type: string, message: object): Promise<Buffer> {
-  const parts: Buffer[] = [];
-  // Safe because messages are plain objects.
-  for await (const part of encodeFields(type, message as Fields)) parts.push(part);
-  return concatChunked(parts);
+  return concatChunked(await encodeParts(type, message));
 }
+
+// Safe because messages are plain objects.
+const encodeParts = (type: string, message: object): Promise<Buffer[]> =>
+  Array.fromAsync(encodeFields(type, message as Fields));
 
 /**
  * Works like Buffer.concat but yields periodically. Touching new memory costs more than the copy.
@@ -84,11 +85,14 @@ async function* encodeNested(
   message: unknown,
 ): AsyncGenerator<Buffer, undefined> {
   // Safe because only messages are large.
-  const inner = await encodeChunked(field.type, message as Fields);
+  const parts = await encodeParts(field.type, message as Fields);
   const prefix = new BackwardsWriter(16);
-  prefix.opening(field.number, inner.length);
+  prefix.opening(
+    field.number,
+    parts.reduce((sum, { length }) => sum + length, 0),
+  );
   yield prefix.takeBuffer();
-  yield inner;
+  yield* parts;
   return undefined;
 }
 

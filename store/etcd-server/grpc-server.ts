@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
 import { evictionGraceMs, resetSlowStream } from '../../runtime/net/stalled-client.js';
+import type { ResponseHold } from '../../runtime/memory/response-hold.js';
 import type { Clock } from '../../runtime/time/clock.js';
 import { StoreError } from '../errors.js';
 import { getCommonName } from './common-name.js';
@@ -220,37 +221,20 @@ export class GrpcServer {
       end(rejection);
       return undefined;
     }
-    let pendingLargeWrites = 0;
-    const drained = (): void => {
-      if (pendingLargeWrites > 0) return;
-      call.hold.endWait();
+    const write = createWriter(raw, call.hold, () => {
       if (!isEnded) incoming.drained?.();
-    };
+    });
     const out: ResponseStream<unknown> = {
       send(message) {
         if (isEnded) return true;
         counts.sent++;
-        const bytes = Buffer.isBuffer(message) ? message.length : 0;
-        if (bytes < largeMessageBytes) {
-          if (raw.write(message)) return true;
-          call.hold.beginWait(raw.writableLength * bytes);
-          return false;
-        }
-        // grpc-js copies the message to add its prefix.
-        call.hold.beginWait(2 * bytes);
-        pendingLargeWrites++;
-        raw.write(message, () => {
-          pendingLargeWrites--;
-          drained();
-        });
-        return false;
+        return write(message);
       },
       end,
     };
     const incoming = entry.handle(call, out);
     const unregister = call.needsLeader ? this.#guard.add(end) : () => undefined;
     this.#open.add(end);
-    raw.on('drain', drained);
     let isClosed = false;
     const close = (): void => {
       if (isClosed) return;
@@ -264,6 +248,37 @@ export class GrpcServer {
     for (const event of ['cancelled', 'finish', 'close']) raw.once(event, close);
     return { incoming, fail: end, count: () => counts.received++ };
   }
+}
+
+/** Returns a function that sends a message. If that returns false, `onDrained` follows. */
+function createWriter(
+  raw: RawCall,
+  hold: ResponseHold,
+  onDrained: () => void,
+): (message: unknown) => boolean {
+  let pendingLargeWrites = 0;
+  const drained = (): void => {
+    if (pendingLargeWrites > 0) return;
+    hold.endWait();
+    onDrained();
+  };
+  raw.on('drain', drained);
+  return (message) => {
+    const bytes = Buffer.isBuffer(message) ? message.length : 0;
+    if (bytes < largeMessageBytes) {
+      if (raw.write(message)) return true;
+      hold.beginWait(raw.writableLength * bytes);
+      return false;
+    }
+    // grpc-js copies the message to add its prefix.
+    hold.beginWait(2 * bytes);
+    pendingLargeWrites++;
+    raw.write(message, () => {
+      pendingLargeWrites--;
+      drained();
+    });
+    return false;
+  };
 }
 
 interface OpenStream {

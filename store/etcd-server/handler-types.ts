@@ -1,7 +1,6 @@
 // The transport-independent interface between etcd method handlers and gRPC or the JSON gateway. A
 // handler throws a StoreError or a CallError, and the transport converts it to a status.
 import type { HoldOwner, ResponseHold } from '../../runtime/memory/response-hold.js';
-import { StoreError } from '../errors.js';
 import type { Caller } from '../member-api.js';
 import { methodType, type MethodType, type PartialMessage } from './codec.js';
 import type { Methods } from './messages.js';
@@ -38,7 +37,9 @@ export const cancelled = (): CallError => new CallError(statusCode.cancelled, 'c
 
 /** The error of a call that has left the queue of the response budget. */
 export const createHoldError: HoldOwner['createError'] = (cause) =>
-  cause === 'closed' ? cancelled() : new StoreError('too-many-requests');
+  cause === 'closed'
+    ? cancelled()
+    : new CallError(statusCode.resourceExhausted, 'etcdserver: too many requests');
 
 export interface Call {
   /** Resolves the caller. Rejects with StoreError `invalid-auth-token`. */

@@ -125,6 +125,10 @@ class ResponseSink implements WatchSink, OpenWatch {
     return this.#context.hold.reserveForStream(bytes)?.catch(() => undefined);
   }
 
+  endReservation(): void {
+    this.#context.hold.endReservation();
+  }
+
   async drained(): Promise<void> {
     await this.#preparing;
     this.#preparing = undefined;

@@ -24,8 +24,8 @@ const maxDiscardedBytes = 64 * 1024 * 1024;
 const minCompressedBytes = 128 * 1024;
 
 const maxSingleWriteBytes = 2 * pieceBytes;
-/** The state of zlib, and the buffers of the streams around it. */
-const compressorBytes = 512 * 1024;
+/** The state of zlib, the buffers of the streams around it, and the unread output. */
+const compressorBytes = 768 * 1024;
 /** The buffers of the connection to a backend. */
 const backendBytes = 256 * 1024;
 
@@ -151,11 +151,9 @@ function bodyHeaders({ code, contentType, body, headers }: Reply & { type: 'byte
 const declaredBytes = ({ request }: RequestContext): number =>
   Number(request.headers['content-length'] ?? 0);
 
-/** `encoderBytes` is the memory that generates the chunks. */
 async function writeChunks(
   context: RequestContext,
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
-  encoderBytes = 0,
 ): Promise<void> {
   const { response } = context;
   for await (const chunk of chunks) {
@@ -165,7 +163,7 @@ async function writeChunks(
     if (chunk.length > maxSingleWriteBytes) await writeLargeChunk(context, chunk);
     // Yield even without backpressure, because a short chunk may have been slow to generate.
     else if (chunk.length === 0 || response.write(chunk)) await yieldBeforeRead();
-    else await waitForClient(context, waitForDrain(response), encoderBytes);
+    else await waitForClient(context, waitForDrain(response));
   }
   endResponse(context);
 }
@@ -201,13 +199,9 @@ async function writeLargeChunk(context: RequestContext, chunk: Uint8Array): Prom
  * Waits for the client to accept a chunk. Meanwhile APF may evict the request to free its seats, and
  * the response budget to free its memory.
  */
-async function waitForClient(
-  context: RequestContext,
-  accepted: Promise<void>,
-  encoderBytes = 0,
-): Promise<void> {
+async function waitForClient(context: RequestContext, accepted: Promise<void>): Promise<void> {
   const onDone = context.beginClientWait?.(evictionCallback(context));
-  context.hold.beginWait(unreadBytesOf(context.response) + encoderBytes);
+  context.hold.beginWait(unreadBytesOf(context.response));
   await accepted;
   context.hold.endWait();
   onDone?.();
@@ -239,8 +233,12 @@ async function* yieldBetween(
   }
 }
 
-function shouldCompress(context: RequestContext, length: number): boolean {
-  return length > minCompressedBytes && acceptsGzip(context.request.headers['accept-encoding']);
+/** Compression is optional, so a response does without it instead of waiting for its memory. */
+function shouldCompress({ request, memory }: RequestContext, length: number): boolean {
+  if (length <= minCompressedBytes || !acceptsGzip(request.headers['accept-encoding']))
+    return false;
+  const { small } = memory.responses;
+  return small.isOpen && !small.isHalfFull;
 }
 
 async function writeCompressed(
@@ -249,6 +247,7 @@ async function writeCompressed(
   contentType: string,
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): Promise<void> {
+  await context.hold.reserve(compressorBytes);
   // Import sequentially, because Jest's loader fails on concurrent imports of the same module.
   const { createGzip, constants } = await import('node:zlib');
   const { pipeline } = await import('node:stream/promises');
@@ -263,5 +262,5 @@ async function writeCompressed(
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
   // Keep the response out of the pipeline, which would destroy it while Node.js reports the abort.
   // An HTTP/2 stream is then never reset, and Node.js sends empty frames for it forever.
-  await pipeline(source, gzip, (zipped) => writeChunks(context, zipped, compressorBytes));
+  await pipeline(source, gzip, (zipped) => writeChunks(context, zipped));
 }

@@ -62,6 +62,10 @@ export class ConvertingSink implements WatchSink {
     return this.#sink.reserve?.(bytes);
   }
 
+  endReservation(): void {
+    this.#sink.endReservation?.();
+  }
+
   async drained(): Promise<void> {
     if (this.#sent === undefined) await this.#sink.drained?.();
     else await this.#sent;

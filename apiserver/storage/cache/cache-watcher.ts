@@ -103,6 +103,7 @@ export class CacheWatcher {
   #isLive = false;
   #isQueued = false;
   #endsWhenCaughtUp = false;
+  #hasReservation = false;
   /** The last change that was sent or filtered out. It is not updated while live. */
   #cursor: WatchCursor = { revision: 0 };
   /** The history position of the next change to process. It is not updated while live. */
@@ -297,6 +298,8 @@ export class CacheWatcher {
   }
 
   #onCaughtUp(): void {
+    if (this.#hasReservation) this.#sink.endReservation?.();
+    this.#hasReservation = false;
     if (this.#endsWhenCaughtUp) this.end();
     else this.#isLive = !this.isStopped;
   }
@@ -412,7 +415,9 @@ export class CacheWatcher {
   }
 
   #reserve({ sizeBytes }: Change): Promise<void> | undefined {
-    return sizeBytes > maxUnreservedBytes ? this.#sink.reserve?.(sizeBytes) : undefined;
+    if (sizeBytes <= maxUnreservedBytes) return undefined;
+    this.#hasReservation = true;
+    return this.#sink.reserve?.(sizeBytes);
   }
 
   /** Sends the changes and then `last`, respecting backpressure and the work budget. */

@@ -225,17 +225,15 @@ async function readFromStore(
       if (page.length >= maxItems) break;
       lastKey = decodeKey(kv.key);
       taken += 1;
-      const cached = cache.at(lastKey.slice(cache.kind.prefix.length));
-      const isCached = cached?.revision === kv.modRevision;
-      const entry = isCached ? cached : cache.entry(lastKey, kv.modRevision, kv.value);
-      cache.memory.onCopy?.(kv.value.length);
+      const cached = cachedEntry(cache, lastKey, kv.modRevision);
+      const entry = cached ?? cache.entry(lastKey, kv.modRevision, kv.value);
       const admitted = (matches ?? onUnreadable) && yieldBeforeItem(entry.sizeBytes);
       if (admitted) await admitted;
       try {
         if (matches !== undefined && !matches(entry)) continue;
         // Reading the bytes decodes the value.
         if (onUnreadable === undefined || entry.bytes.length > 0) page.push(entry);
-        if (!isCached) ownBytes += memoryOf(kv);
+        if (cached === undefined) ownBytes += memoryOf(kv);
       } catch (error) {
         if (onUnreadable === undefined || !(error instanceof UnreadableValue)) throw error;
         if (unreadable.length < maxReported) unreadable.push(error);
@@ -254,6 +252,12 @@ async function readFromStore(
     from = encodeKey(`${lastKey}\0`);
     size = nextPageLimit(result.kvs);
   }
+}
+
+/** An object that has not changed since the list's revision needs no copy. */
+function cachedEntry(cache: WatchCache, key: string, revision: number): StoredEntry | undefined {
+  const entry = cache.at(key.slice(cache.kind.prefix.length));
+  return entry?.revision === revision ? entry : undefined;
 }
 
 interface StorePage {

@@ -83,6 +83,8 @@ export interface WatchSink {
    * event must wait for that. The promise never rejects.
    */
   reserve?(bytes: number): Promise<void> | undefined;
+  /** Called when the watcher has caught up, if it has called `reserve`. */
+  endReservation?(): void;
   /** Resolves when the sink can accept more events or the client has disconnected. */
   drained?(): Promise<void>;
   /** Called when the server ends the watch. The HTTP layer handles timeouts itself. */

@@ -12,11 +12,9 @@ import { LargeTxnPrecheck } from './large-txn-precheck.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export class KvCalls {
-  readonly #memory: Memory;
   readonly #writes: LargeTxnPrecheck;
 
   constructor(memory: Memory) {
-    this.#memory = memory;
     this.#writes = new LargeTxnPrecheck(memory.responses.writes);
   }
 
@@ -29,11 +27,13 @@ export class KvCalls {
     });
   }
 
-  /** Adds key-values to the response that is being built. It throws if the build must end. */
-  charge(call: Call, kvs: readonly KeyValue[]): void {
-    const bytes = sizeOfKeyValues(kvs);
-    if (bytes >= minChargedBytes) this.#memory.onCopy?.(bytes);
-    chargeResponse(call, bytes);
+  /** Runs a step during which the response that is being built exists several times. */
+  async withCopies<T>({ hold }: Call, count: number, step: () => Promise<T>): Promise<T> {
+    const bytes = hold.builtBytes;
+    hold.resize(count * bytes);
+    const result = await step();
+    hold.resize(bytes);
+    return result;
   }
 
   txn<Response extends object>(
@@ -46,13 +46,14 @@ export class KvCalls {
     return this.respond(call, async () => {
       const result = isReadOnly(txn)
         ? await store.txn(txn, (kvs) => {
-            this.charge(call, kvs);
+            chargeResponse(call, sizeOfKeyValues(kvs));
           })
         : await this.#write(store, txn, call);
       const bytes = resultBytes(result.responses);
       if (bytes <= maxSyncEncodeBytes) return toResponse(result);
       await yieldBeforeItem(bytes);
-      return encodeChunked(type, toResponse(result));
+      // The key-values and the encoded parts exist until the whole message does.
+      return this.withCopies(call, 3, () => encodeChunked(type, toResponse(result)));
     });
   }
 

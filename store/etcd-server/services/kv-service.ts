@@ -9,6 +9,7 @@ import { responseHeader } from './headers.js';
 import { toDeleteResponse, toPutResponse, toTxnResponse } from './kv-responses.js';
 import { KvCalls } from './kv-calls.js';
 import { RangeResponseBuilder } from './range-response.js';
+import { chargeResponse, sizeOfKeyValues } from './response-size.js';
 import { rangeStream } from './range-stream.js';
 import { toDeleteOp, toPutOp, toRangeQuery, parseTxnRequest } from './kv-requests.js';
 import type { Memory } from '../../../runtime/memory/memory.js';
@@ -23,13 +24,15 @@ export function kvService(node: MemberApi, memory: Memory): readonly MethodHandl
       return calls.respond(call, async () => {
         const builder = new RangeResponseBuilder();
         const take = (kvs: readonly KeyValue[]): void => {
-          calls.charge(call, kvs);
+          chargeResponse(call, sizeOfKeyValues(kvs));
           builder.take(kvs);
         };
         const { revision, more, count } = await store.rangeTo(query, take, () => {
           if (call.isOver) throw cancelled();
         });
-        return builder.finish({ header: responseHeader(node, revision), more, count });
+        const finish = () =>
+          builder.finish({ header: responseHeader(node, revision), more, count });
+        return builder.hasChunks ? calls.withCopies(call, 2, finish) : finish();
       });
     }),
     stream('etcdserverpb.KV/RangeStream', (call, out) =>

@@ -32,7 +32,7 @@ export class LargeTxnPrecheck {
       keys === 0 ||
       (keys <= fewKeys &&
         this.#uncheckedKeys + keys <= maxUncheckedKeys &&
-        this.#share.usedBytes < this.#share.limitBytes / 2);
+        !this.#share.isHalfFull);
     hold.beginWrite(!skipsPrecheck && (await hasLargeResponse(store, txn)));
     if (!skipsPrecheck) return store.txn(txn);
     this.#uncheckedKeys += keys;

@@ -14,6 +14,11 @@ export class RangeResponseBuilder {
   #first: readonly KeyValue[] = [];
   readonly #chunks: Buffer[] = [];
 
+  /** True if `finish` will copy the response. */
+  get hasChunks(): boolean {
+    return this.#chunks.length > 0;
+  }
+
   take(kvs: readonly KeyValue[]): void {
     if (this.#first.length === 0) {
       this.#first = kvs;

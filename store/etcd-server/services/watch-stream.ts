@@ -58,6 +58,8 @@ export class WatchStream implements StreamListener<WatchRequest> {
   #isBlocked = false;
   /** True while the stream waits for the response budget. */
   #isReserving = false;
+  /** The watch for which the stream has last reserved memory. */
+  #reservedFor: WatchState | undefined;
   #isScheduled = false;
   #isClosed = false;
   #stopTimer: () => void = () => undefined;
@@ -208,6 +210,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
           continue;
         }
         this.#ready.delete(state);
+        if (state === this.#reservedFor) this.#endReservationIfSynced(state);
         break;
       }
       if (!this.#canSend) return;
@@ -258,6 +261,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
   /** A watch that waits for memory keeps only its position, and reads its events again later. */
   #postponeIfOverBudget(state: WatchState, [first]: readonly WatchBatch[], bytes: number): boolean {
     if (first === undefined || bytes <= maxUnreservedBytes) return false;
+    this.#reservedFor = state;
     const reserving = this.#call.hold.reserveForStream(copiesPerResponse * bytes);
     if (reserving === undefined) return false;
     state.watch.rewind(first.revision);
@@ -269,6 +273,12 @@ export class WatchStream implements StreamListener<WatchRequest> {
     // The wait fails only if the call is over.
     reserving.then(resume, () => undefined);
     return true;
+  }
+
+  #endReservationIfSynced({ watch }: WatchState): void {
+    if (watch.takenRevision === undefined) return;
+    this.#reservedFor = undefined;
+    this.#call.hold.endReservation();
   }
 
   #sendEvents(state: WatchState, revision: number, events: readonly WatchEvent[]): void {

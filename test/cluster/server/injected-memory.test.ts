@@ -32,6 +32,24 @@ it('only a watch over HTTP/2 is exempt from the limit of streams, while it is op
   await until(() => memory.watches.http2StreamCount === 0);
 });
 
+it('an exhausted response budget delays reads of the past, but no write or ordinary list', async () => {
+  const { responses } = memory;
+  const data = { a: 'x'.repeat(200_000) };
+  await server.api.post(configmaps, { metadata: { name: 'large' }, data });
+  const { metadata } = JSON.parse((await server.request(configmaps)).text);
+  const other = responses.open({});
+  await other.reserve(2 ** 20);
+  responses.setLimit(1);
+  const query = `resourceVersionMatch=Exact&resourceVersion=${metadata.resourceVersion}`;
+  const exactList = server.request(`${configmaps}?${query}`);
+  await until(() => responses.queuedCount === 1);
+  await server.api.post(configmaps, { metadata: { name: 'later' }, data });
+  expect((await server.request(configmaps)).text).toContain('"later"');
+  other.close();
+  const { text } = await exactList;
+  expect([text.includes('"large"'), text.includes('"later"')]).toEqual([true, false]);
+});
+
 it('an exhausted watch budget refuses a watch, but no list', async () => {
   memory.watches.shedTo(0);
   expect((await server.request(watchPath)).code).toBe(429);

@@ -153,10 +153,7 @@ describe('writes that return data', () => {
     await send('Put', { key: utf8('later'), value: utf8('1') }, newCall());
     expect(await send('Range', { key: utf8('single') }, newCall())).toMatchObject({ count: 0 });
     unread.end();
-    await written;
-    writer.end();
-    await put;
-    putter.end();
+    await Promise.all([written.then(writer.end), put.then(putter.end)]);
     expect(await send('Range', { key: utf8('single') }, newCall())).toMatchObject({ count: 1 });
   });
 

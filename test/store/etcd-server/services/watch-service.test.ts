@@ -10,6 +10,7 @@ import { RawClient, type RawStream } from '../raw-client.js';
 import { runEtcd, type RunningEtcd } from '../running-etcd.js';
 import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
 import { Memory } from '../../../../runtime/memory/memory.js';
+import { until } from '../../../support/until.js';
 
 let etcd: RunningEtcd;
 let client: RawClient;
@@ -77,6 +78,23 @@ describe('a watch', () => {
     stream.send({ cancel_request: { watch_id: 0n } });
     await next();
     expect(await create({ key: bytes('a') })).toMatchObject({ created: true, canceled: false });
+  });
+
+  it('waits for memory for a large event, misses nothing, and then frees the memory', async () => {
+    const { responses } = memory;
+    const other = responses.open({});
+    await other.reserve(2 ** 20);
+    responses.setLimit(1);
+    await create({ key: bytes('a') });
+    await putKey('a', 'x'.repeat(200_000));
+    await until(() => responses.queuedCount === 1);
+    await putKey('a');
+    other.close();
+    const events = [];
+    while (events.length < 2) events.push(...seen(await next()));
+    await putKey('a');
+    expect([...events, ...seen(await next())]).toEqual(['a@2', 'a@3', 'a@4']);
+    expect(responses.usedBytes).toBe(0);
   });
 
   it('sends all events of one revision in one response', async () => {
