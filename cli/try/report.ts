@@ -8,10 +8,6 @@ import {
   type ObjectName,
 } from '../../checkers/report.js';
 import { workloadNotReadyRule } from '../../checkers/try/rules/installation/statuses.js';
-import {
-  clusterHasSpareNode,
-  rolloutStuckRule,
-} from '../../checkers/try/rules/later-phases/rollout-stuck.js';
 import { objectAlreadyExists } from '../../checkers/try/rules/shared/absence-assumptions.js';
 import { failsRun } from '../../checkers/try/trial/verdict.js';
 import type {
@@ -195,22 +191,14 @@ export const countWarnings = ({ findings }: TryReport): number =>
 export const describeToleratedWarnings = (count: number): string =>
   `Found ${pluralize(count, 'warning')}. With --fail-on-warning, this run would fail.`;
 
-export function describePass({ workloads, findings, notes }: TryReport): string {
+export function describePass({ workloads }: TryReport): string {
   if (workloads.length === 0) return 'Passed, with no workloads.';
+  const total = pluralize(workloads.length, 'workload');
   const readyCount = workloads.filter(({ ready }) => ready).length;
-  const passed = `Passed: ${pluralize(readyCount, 'workload')} ready.`;
-  const stuck = [
-    ...findings.filter(({ rule }) => rule === rolloutStuckRule.name),
-    ...notes.filter(({ assumption }) => assumption === clusterHasSpareNode.name),
-  ].filter(({ ignored }) => ignored !== true);
-  const hanging = workloads
-    .filter(({ ready }) => !ready)
-    .map(describeObject)
-    .filter((label) => stuck.some(({ object }) => describeObject(object) === label));
-  if (hanging.length === 0) return passed;
-  return printable(
-    `${passed} But the upgrade of ${hanging.join(' and ')} hung, and never finished.`,
-  );
+  // A run passes with an unready workload if that is accepted, or is due to an unknown value.
+  return readyCount < workloads.length
+    ? `Passed, but with only ${readyCount} of ${total} ready.`
+    : `Passed: ${total} ready.`;
 }
 
 export function describeFailedRun(report: TryReport, options: FailOptions): string {

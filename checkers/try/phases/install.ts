@@ -9,6 +9,7 @@ import { checkInstalled, describeObjectChecks } from './check-installed.js';
 import { findDowngraded } from './compare-with-base.js';
 import { stoppedAtFailure, type PhaseResult } from './phase.js';
 import { oldVersionPrefix, runStep, type StepEnd } from './run-step.js';
+import { waitForProject } from './wait-for-project.js';
 
 export async function install(trial: Trial, plan: Plan): Promise<PhaseResult> {
   const preparation = await prepare(trial, plan);
@@ -40,7 +41,7 @@ async function stopAtFailure(trial: Trial, inputs: readonly StepInput[]): Promis
 }
 
 async function checkInstallation(trial: Trial, inputs: readonly StepInput[]): Promise<PhaseResult> {
-  const state = await trial.waitForWorkloads();
+  const state = await waitForProject(trial);
   return {
     next: state,
     installed: state,
@@ -59,7 +60,7 @@ async function installOld(
   const name = trial.settings.upgradeFrom ?? 'the old version';
   const { hasFailed, input } = await runStep(trial, step, { isOldVersion: true });
   if (hasFailed) return stoppedAtFailure(`the installation of ${name}`);
-  const state = await trial.waitForWorkloads();
+  const state = await waitForProject(trial);
   const oldProblems = await checkInstalled(trial, state, { inputs: [preparation, input] });
   const unready = applyRules('workloads', { ...state, stuck: [] }, trial.runContext())
     .filter(({ severity }) => severity === 'error')

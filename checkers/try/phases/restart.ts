@@ -22,6 +22,7 @@ import type { Trial } from '../trial/trial.js';
 import type { Readiness } from '../types.js';
 import { admitPod } from './check-installed.js';
 import type { PhaseContext, PhaseResult } from './phase.js';
+import { finishRollouts } from './wait-for-project.js';
 
 export async function restart({ trial, before, earlier }: PhaseContext): Promise<PhaseResult> {
   const run = trial.runContext(trial.clock.monotonic());
@@ -53,9 +54,17 @@ export async function restart({ trial, before, earlier }: PhaseContext): Promise
       rejections.push(problemOf(rolloutStuckRule, { object: nameOf(workload), message }));
     }
   }
-  const after = await trial.waitForWorkloads('idle');
+  const state = await trial.waitForWorkloads('idle');
+  const { after, givenSpareNode } = await finishRollouts(trial, rolledOut, before.snapshot, state);
   const stuck = findUnready(rolledOut, after);
-  const rollout: Rollout = { during: 'restart', before: before.snapshot, after, rolledOut, stuck };
+  const rollout: Rollout = {
+    during: 'restart',
+    before: before.snapshot,
+    after,
+    rolledOut,
+    stuck,
+    givenSpareNode,
+  };
   return {
     next: after,
     problems: [...rejections, ...applyRules('rollout', rollout, run)],

@@ -2,8 +2,11 @@
 import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating } from '../../../apiserver/kinds/objects.js';
 import type { ObjectName } from '../../report.js';
+import { isAccepted } from '../prerequisites/is-accepted.js';
 import { applyRules, checkNewHooks } from '../rules/apply-rules.js';
+import { findWaitingFinalizers } from '../rules/later-phases/deletion-hangs.js';
 import { nameOf, type Entry, type Snapshot } from '../snapshot/snapshot.js';
+import type { Trial } from '../trial/trial.js';
 import { objectRunContext } from './check-installed.js';
 import { stoppedAtFailure, type PhaseContext, type PhaseResult } from './phase.js';
 import { runStep } from './run-step.js';
@@ -27,12 +30,31 @@ export async function uninstall({
     snapshot = await trial.observe();
   }
   const run = await objectRunContext(trial, snapshot, sinceMs);
+  const problems = [...checkNewHooks(snapshot, run), ...applyRules('uninstall', snapshot, run)];
+  if (await removeAssumedFinalizers(trial, snapshot)) {
+    await trial.settle();
+    snapshot = await trial.observe();
+  }
   return {
     next: before,
-    problems: [...checkNewHooks(snapshot, run), ...applyRules('uninstall', snapshot, run)],
+    problems,
     leftovers: listLeftovers(snapshot, trial.projectStartMs),
     checked: [description],
   };
+}
+
+/** Acts as the controllers that the user's cluster is assumed to run. Resolves to whether any did. */
+async function removeAssumedFinalizers(trial: Trial, snapshot: Snapshot): Promise<boolean> {
+  let hasRemoved = false;
+  for (const entry of snapshot.installed.filter(({ object }) => isTerminating(object))) {
+    const waiting = findWaitingFinalizers(entry, snapshot, trial.projectStartMs);
+    if (waiting?.keepsController !== true) continue;
+    const { metadata } = entry.object;
+    const finalizers = metadata.finalizers?.filter((name) => !waiting.finalizers.includes(name));
+    const patch = trial.client.patch(entry.object, { metadata: { finalizers } });
+    if (await isAccepted(patch)) hasRemoved = true;
+  }
+  return hasRemoved;
 }
 
 /** Whether a controller will delete the object, together with its owner or after a Job's TTL. */

@@ -20,6 +20,7 @@ import { checkInstalled, describeObjectChecks } from './check-installed.js';
 import { describeUnprunedObjects, describeUnvalidatedChanges } from './compare-with-base.js';
 import { stoppedAtFailure, type PhaseContext, type PhaseResult, type Results } from './phase.js';
 import { runStep } from './run-step.js';
+import { finishRollouts, waitForProject } from './wait-for-project.js';
 
 /** An autoscaler scales down after five minutes by default. */
 const autoscalerDelayMs = 330_000;
@@ -46,9 +47,10 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
   if (hasFailed)
     return { ...stoppedAtFailure(description), problems: checkCrds(await trial.observe()) };
 
-  const after = await trial.waitForWorkloads();
+  const state = await waitForProject(trial);
+  const rolledOut = findRolledOut(before, state.snapshot);
+  const { after, givenSpareNode } = await finishRollouts(trial, rolledOut, before, state);
   const run = trial.runContext(sinceMs);
-  const rolledOut = findRolledOut(before, after.snapshot);
   const stuck = findUnready(rolledOut, after).filter((it) =>
     isBlockedByOldPods(it, before, after.snapshot),
   );
@@ -66,7 +68,11 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
   const problems = [
     // With --base, `runPhase` compares the problems of every phase.
     ...(trial.settings.base === undefined ? attributeToOldVersion(ofObjects, earlier) : ofObjects),
-    ...applyRules('rollout', { during: 'upgrade', before, after, rolledOut, stuck }, run),
+    ...applyRules(
+      'rollout',
+      { during: 'upgrade', before, after, rolledOut, stuck, givenSpareNode },
+      run,
+    ),
     ...applyRules('upgrade', upgraded, run),
     ...checkCrds(after.snapshot),
   ];

@@ -9,7 +9,9 @@ import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/lab
 import { buildNode } from '../../../simulation/nodes.js';
 import { standInAnnotation } from '../../live/unknown-kinds.js';
 import { missingTopologyKey, noMatchingNodeRule } from '../rules/installation/no-matching-node.js';
+import { isScheduled, podsOf } from '../rules/later-phases/rollout-stuck.js';
 import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
+import type { Entry, Snapshot } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import { isAccepted } from './is-accepted.js';
 import {
@@ -36,6 +38,9 @@ const labelsOf = ({ metadata }: KubeObject): Labels => metadata.labels ?? {};
 const poolOf = ({ metadata }: KubeObject): string | undefined =>
   metadata.annotations?.[standInAnnotation];
 
+const initialLabelsOf = (nodes: readonly KubeObject[]): Labels[] =>
+  nodes.filter((node) => poolOf(node) === undefined).map(labelsOf);
+
 /** Returns a text such as `pool=gpu` or `zone in (a,b)`. */
 const formatTerm = (term: Term): string =>
   term
@@ -53,11 +58,51 @@ export const definesNodes = (trial: Trial, objects: readonly KubeObject[]): bool
 
 export async function provideNodes(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
   if (definesNodes(trial, objects)) return;
-  const nodes = await listNodes(trial);
-  const initialLabels = nodes.filter((node) => poolOf(node) === undefined).map(labelsOf);
+  const initialLabels = initialLabelsOf(await listNodes(trial));
   for (const object of objects) await providePool(trial, object, initialLabels);
   for (const object of objects)
     for (const key of requiredTopologyKeysOf(object)) await provideTopologyKey(trial, object, key);
+}
+
+/**
+ * Adds a Node for the workloads that have a Pod on each Node of the cluster or of their pool, and
+ * one more that fits none. Resolves to those workloads.
+ */
+export async function provideSpareNodes(
+  trial: Trial,
+  workloads: readonly Entry[],
+  snapshot: Snapshot,
+): Promise<Entry[]> {
+  const installed = snapshot.installed.map(({ object }) => object);
+  if (trial.settings.simulationStrict === true || definesNodes(trial, installed)) return [];
+  const nodes = await listNodes(trial);
+  const provided: Entry[] = [];
+  for (const workload of workloads) {
+    const pods = podsOf(workload, snapshot);
+    if (pods.every(isScheduled)) continue;
+    const term = findFilledTerm(nodes, new Set(pods.map(({ spec }) => spec.nodeName)));
+    if (term === undefined) continue;
+    // The size is counted before any addition, so that workloads share a spare Node.
+    const size = nodes.filter((node) => poolOf(node) === JSON.stringify(term)).length + 1;
+    await addNodes(trial, term, size, initialLabelsOf(nodes));
+    for (const key of requiredTopologyKeysOf(workload.object))
+      await provideTopologyKey(trial, workload.object, key);
+    provided.push(workload);
+  }
+  return provided;
+}
+
+/** Returns the empty term if all Nodes are used, or else that of a pool whose Nodes are all used. */
+function findFilledTerm(
+  nodes: readonly KubeObject[],
+  usedNames: ReadonlySet<string | undefined>,
+): Term | undefined {
+  const isUsed = ({ metadata }: KubeObject): boolean => usedNames.has(metadata.name);
+  if (nodes.every(isUsed)) return [];
+  for (const [pool, members] of Map.groupBy(nodes, poolOf))
+    // Safe because `addNodes` wrote the annotation.
+    if (pool !== undefined && members.every(isUsed)) return JSON.parse(pool) as Term;
+  return undefined;
 }
 
 /**

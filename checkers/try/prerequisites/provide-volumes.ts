@@ -1,7 +1,6 @@
 // With --base, a claim of the base that names a PersistentVolume outside the project is assumed to be
 // bound, as it is if another tool has created the volume. Only a bound claim may grow, and only its
 // Pods can start. A claim that the change adds gets no stand-in.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { standInAnnotation } from '../../live/unknown-kinds.js';
@@ -39,22 +38,4 @@ async function provideForClaim(trial: Trial, claim: KubeObject): Promise<void> {
   });
   const message = `persistentvolume "${name}" not found (volumeName)`;
   trial.report(missingVolumeRule, { object: trial.nameOfManifest(claim), target, message });
-}
-
-/** Removes the stand-in of each volume that `objects` define, because a volume's source is immutable. */
-export async function withdrawVolumes(
-  { client }: Trial,
-  objects: readonly KubeObject[],
-): Promise<void> {
-  for (const { metadata } of objects.filter(({ kind }) => kind === volumeType.kind)) {
-    const name = { ...volumeType, name: metadata.name ?? '' };
-    try {
-      const stored = await client.get<KubeObject>(name);
-      if (stored.metadata.annotations?.[standInAnnotation] === undefined) continue;
-      await client.delete(name);
-      await client.patch(name, { metadata: { finalizers: null } });
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-    }
-  }
 }

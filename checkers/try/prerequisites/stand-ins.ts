@@ -9,19 +9,24 @@ import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
 import { sleep } from '../../../runtime/time/clock.js';
 import { keepProcessAlive } from '../../../runtime/process/keep-process-alive.js';
 import { groupKindOf, isKind, type GroupKind } from '../../group-kind.js';
-import { findUnknownKinds, standInCrd, type UnknownKind } from '../../live/unknown-kinds.js';
+import {
+  findUnknownKinds,
+  standInAnnotation,
+  standInCrd,
+  type UnknownKind,
+} from '../../live/unknown-kinds.js';
 import { capabilitiesOfCrd, formatApi, isCustomApi } from '../../repository/helm/api-versions.js';
 import { unknownKindRule } from '../rules/installation/cluster-apis.js';
 import { missingNamespaceRule } from '../rules/installation/missing-objects.js';
 import { unknownValue } from '../rules/shared/absence.js';
 import { correctTypo } from '../../suggest-name.js';
+import { isStub } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import { servedCapabilities } from './capabilities.js';
 import { provideAddresses } from './provide-addresses.js';
 import { provideClasses } from './provide-classes.js';
 import { provideDevices } from './provide-devices.js';
 import { provideNodes } from './provide-nodes.js';
-import { withdrawVolumes } from './provide-volumes.js';
 
 /** Resolves to true if it has added a CRD or a Namespace, so that a failed step is worth repeating. */
 export const provideStandIns = (trial: Trial, objects: readonly KubeObject[]): Promise<boolean> =>
@@ -43,11 +48,34 @@ async function addStandIns(trial: Trial, objects: readonly KubeObject[]): Promis
     await provideDevices(trial, objects);
     await provideAddresses(trial, objects);
   }
-  if (trial.hasStartedUpgrade) await withdrawVolumes(trial, objects);
+  if (trial.hasStartedUpgrade) await withdrawStandIns(trial, objects);
   for (const unknownKind of findUnknownKinds(objects, realResources)) {
     if (await provideCrd(trial, unknownKind, objects)) hasAdded = true;
   }
   return hasAdded;
+}
+
+const withdrawnKinds = ['PersistentVolume', 'PersistentVolumeClaim', 'ServiceAccount'];
+
+/**
+ * Removes the stand-in or stub of each object that the new version defines. Helm would refuse to
+ * adopt it, and the spec of a volume or a claim is immutable.
+ */
+async function withdrawStandIns(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
+  const { client } = trial;
+  for (const object of objects.filter(({ kind }) => withdrawnKinds.includes(kind))) {
+    const { namespace, name } = trial.nameOfManifest(object);
+    const ref = { apiVersion: 'v1', kind: object.kind, metadata: { namespace, name } };
+    try {
+      const stored = await client.get<KubeObject>(ref);
+      const isStandIn = stored.metadata.annotations?.[standInAnnotation] !== undefined;
+      if (!isStandIn && !isStub(stored)) continue;
+      await client.delete(ref);
+      await client.patch(ref, { metadata: { finalizers: null } });
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+    }
+  }
 }
 
 /** `standIns` lists the kinds with a stand-in CRD. A kind is appended again when it gains a version. */

@@ -1,12 +1,17 @@
-// With --simulation-strict, a simulated Pod waits for its Secrets and ConfigMaps, as a real one
-// does. A flag such as `--ignore missing-secret:Secret/db` declares that something creates one at
-// run time. This file then creates a stub with empty values for it, so that the Pod can
-// start.
+// Creates stubs: empty objects that let a Pod start, and that the checks still report as missing.
+// With --simulation-strict, a Pod waits for its Secrets and ConfigMaps, and a flag such as `--ignore
+// missing-secret:Secret/db` declares that something creates one at run time. A Pod always needs its
+// ServiceAccount and claims, which a source that was not rendered may deliver.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { requiredReferences } from '../../../simulation/kubelet/references.js';
+import { applyRules } from '../rules/apply-rules.js';
 import { missingConfigMapRule, missingSecretRule } from '../rules/installation/missing-objects.js';
 import type { Target } from '../rules/rule.js';
+import { unrenderedSourceProvides } from '../rules/shared/absence-assumptions.js';
+import { unknownValueIsValid } from '../rules/shared/hidden-values.js';
 import { podOf } from '../snapshot/pods.js';
+import { findUnready, type ClusterState } from '../snapshot/readiness.js';
 import {
   findRoot,
   isStub,
@@ -15,7 +20,11 @@ import {
   toEntry,
   type Entry,
 } from '../snapshot/snapshot.js';
+import { Subject } from '../snapshot/subject.js';
 import type { Trial } from '../trial/trial.js';
+import { isAccepted } from './is-accepted.js';
+
+const annotations = { [stubAnnotation]: 'true' };
 
 /** From now on, creates the stubs that each new Pod needs. */
 export function provideStubs(trial: Trial): void {
@@ -53,12 +62,59 @@ async function createStub(
   keys: readonly string[],
 ): Promise<void> {
   const data = Object.fromEntries(keys.map((key) => [key, '']));
-  const metadata = { name, namespace, annotations: { [stubAnnotation]: 'true' } };
+  const metadata = { name, namespace, annotations };
   const stub = { apiVersion: 'v1', kind, metadata, data };
   await client.create(stub).catch(async (error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== 409) throw error;
     // The object exists. If it is the stub for another Pod, it may lack this Pod's keys.
     const existing = await client.get(stub);
     if (isStub(existing)) await client.patch(stub, { data });
+  });
+}
+
+/**
+ * Creates the ServiceAccounts and claims that unready workloads wait for, if a source that was not
+ * rendered may deliver them, or if their real names are unknown. Resolves to whether it created any.
+ */
+export async function provideAssumedObjects(trial: Trial, state: ClusterState): Promise<boolean> {
+  const { snapshot } = state;
+  const context = { notRendered: trial.gitOps.incomplete };
+  const targets = findUnready(snapshot.installed, state)
+    .flatMap((entry) => applyRules('object', new Subject(snapshot, entry), trial.runContext()))
+    .filter(({ rule }) => rule.blocksPods === true)
+    .filter((problem) =>
+      [unrenderedSourceProvides, unknownValueIsValid].some((it) => it.explain(problem, context)),
+    )
+    .flatMap(({ target }) => target ?? []);
+  const { client } = trial;
+  let hasCreated = false;
+  for (const { kind, namespace = '', name } of targets) {
+    // Several workloads may need the same object, and a snapshot leaves out the earlier stubs.
+    const records = trial.cluster.recorder.named({ group: '', kind }, namespace, name);
+    if (records.some((record) => !toEntry(record).isGone)) continue;
+    const stub = { apiVersion: 'v1', kind, metadata: { name, namespace, annotations } };
+    const creation =
+      kind === 'PersistentVolumeClaim' ? createBoundClaim(trial, stub) : client.create(stub);
+    if (await isAccepted(creation)) hasCreated = true;
+  }
+  return hasCreated;
+}
+
+/** The real claim's class and access modes are unknown, so any number of Nodes can mount this one. */
+async function createBoundClaim({ client }: Trial, claim: KubeObject): Promise<void> {
+  const { name = '', namespace } = claim.metadata;
+  const common = { accessModes: ['ReadWriteMany'], storageClassName: '' };
+  const capacity = { storage: '1Gi' };
+  await client.create({ ...claim, spec: { ...common, resources: { requests: capacity } } });
+  await client.create({
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { generateName: 'stub-', annotations },
+    spec: {
+      ...common,
+      capacity,
+      claimRef: { name, namespace },
+      csi: { driver: 'stand-in.frontdesk.test', volumeHandle: name },
+    },
   });
 }

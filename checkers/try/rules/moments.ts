@@ -147,6 +147,8 @@ export interface Rollout {
   readonly rolledOut: readonly Entry[];
   /** Those of them whose rollout has not finished. */
   readonly stuck: readonly Entry[];
+  /** Those of them for which the run has added a Node, because their old Pods were on all others. */
+  readonly givenSpareNode: readonly Entry[];
 }
 
 export interface Upgrade {

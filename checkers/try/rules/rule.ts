@@ -101,8 +101,6 @@ export interface RuleAssumption<Facts> extends Assumption<Problem<Facts>, Assump
 }
 
 export interface AssumptionContext {
-  /** All problems that are being judged. */
-  readonly problems: readonly RuleProblem[];
   readonly notRendered: readonly Omission[];
 }
 

@@ -77,7 +77,7 @@ export function separateDowngraded(
       ...(problem.isCertain === true ? [] : (problem.rule.assumptions ?? [])),
       unknownValueIsValid,
     ];
-    const downgrade = findDowngrade(problem, assumptions, { problems, notRendered });
+    const downgrade = findDowngrade(problem, assumptions, { notRendered });
     if (downgrade === undefined) standing.push(problem);
     else downgraded.push({ ...problem, ...downgrade });
   }

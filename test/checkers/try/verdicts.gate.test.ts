@@ -10,6 +10,7 @@ import {
   service,
   statefulSet,
 } from '../../support/objects/workloads.js';
+import { helmRelease } from './gitops/flux-objects.js';
 import {
   app,
   binding,
@@ -67,10 +68,45 @@ describe('try PATH', () => {
   it("leaves a finalizer to the cluster's operator if only -f has its CRD", async () => {
     const widget = object('example.com/v1', 'Widget')('a', {}, { finalizers: ['example.com/a'] });
     const args = [write(app('web'), widget), '-f', write(crd('example.com', 'Widget'))];
-    expect(await runTry(...args, '--phases=uninstall')).toMatchObject({
+    const report = await runTry(...args, '--phases=uninstall');
+    expect(report).toMatchObject({
       lines: [],
       notes: [{ assumption: 'controller-removes-finalizer' }],
     });
+    expect(report.uninstall.remaining).toEqual([]);
+  });
+
+  const release = helmRelease('db', 'db');
+  const usingRelease = (name, container = {}) =>
+    app(name, container, {
+      serviceAccountName: 'db-client',
+      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'db-data' } }],
+    });
+
+  it('starts the Pods whose ServiceAccount and claim an unrendered chart may deliver', async () => {
+    const mount = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+    const report = await runTry(write(release, usingRelease('a', mount), usingRelease('b', mount)));
+    expect(report).toMatchObject({ code: 0, workloads: [{ ready: true }, { ready: true }] });
+    expect(report.notes.map(({ assumption }) => assumption)).toContain(
+      'unrendered-source-provides',
+    );
+  });
+
+  it('fails for such a Pod if it does not start even then', async () => {
+    const tooLarge = { resources: { requests: { cpu: '100' } } };
+    const { code, lines } = await runTry(
+      write(release, usingRelease('a', tooLarge)),
+      '--phases=install',
+    );
+    expect(lines).toContainEqual(expect.stringContaining('workload-not-ready Deployment/a'));
+    expect(code).toBe(1);
+  });
+
+  it('lets the new version define what the old one was assumed to get', async () => {
+    const workload = usingRelease('a', { volumeMounts: [{ name: 'data', mountPath: '/data' }] });
+    const own = [claim('db-data'), object('v1', 'ServiceAccount')('db-client')];
+    const report = await runTry(...upgrade([release, workload], [release, workload, ...own]));
+    expect(report).toMatchObject({ errors: [], lines: [], workloads: [{ ready: true }] });
   });
 
   it("lists a StatefulSet's claim as left behind, and takes no administrator for an operator", async () => {
@@ -154,6 +190,15 @@ describe('the verdict of try without flags', () => {
     expect(await runTry(file, '--phases=install')).toEqual(withFlag);
   });
 
+  it('is a failure for a kind whose group Kubernetes has removed', async () => {
+    expect(await runTry(write(object('settings.k8s.io/v1alpha1', 'PodPreset')('a')))).toMatchObject(
+      {
+        code: 1,
+        errors: [expect.stringContaining('the server has no version settings.k8s.io/v1alpha1')],
+      },
+    );
+  });
+
   it('counts in the last line each object that it has assumed to exist', async () => {
     const needers = [
       app('a', usesSecret('db')),
@@ -174,22 +219,44 @@ describe('the verdict of try without flags', () => {
   });
 });
 
-describe('the text report of try', () => {
-  it('says in the verdict that an upgrade hung', async () => {
-    const term = {
-      labelSelector: { matchLabels: { app: 'web' } },
-      topologyKey: 'kubernetes.io/hostname',
+describe('a rollout whose old Pods are on all Nodes', () => {
+  const excluding = (topologyKey) => {
+    const term = { labelSelector: { matchLabels: { app: 'web' } }, topologyKey };
+    return {
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
     };
-    const affinity = {
-      podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] },
-    };
-    const version = (image) => [app('web', { image }, { affinity })];
-    const args = upgrade(version('web:1'), version('web:2'), '--simulated-nodes=1');
-    expect((await runCli(['try', ...args])).stdout).toMatch(
-      /^Passed: 0 workloads ready. But the upgrade of Deployment default\/web hung/m,
-    );
+  };
+  const onePerNode = excluding('kubernetes.io/hostname');
+  const roll = (spec, image, ...flags) =>
+    runCli([
+      'try',
+      ...upgrade([app('web', { image: 'web:1' }, spec)], [app('web', { image }, spec)]),
+      '--simulated-nodes=1',
+      ...flags,
+    ]);
+
+  it.each([
+    ['the cluster', onePerNode],
+    ['a pool', { ...onePerNode, nodeSelector: { pool: 'edge' } }],
+  ])('of %s finishes on a spare Node', async (_, spec) => {
+    const { code, stdout } = await roll(spec, 'web:2');
+    expect(stdout).toContain('so one was added; assuming that your cluster has a spare Node');
+    expect(stdout).toMatch(/^Passed: 1 workload ready\./m);
+    expect(code).toBe(0);
   });
 
+  it.each([
+    ['a spare Node does not help', excluding('topology.kubernetes.io/region'), 'web:2'],
+    ['the new Pod does not start there', onePerNode, 'Web:2'],
+  ])('fails even with --fail-on-warning=false if %s', async (_, spec, image) => {
+    const { code, stdout } = await roll(spec, image, '--fail-on-warning=false');
+    expect(stdout).toMatch(/^Failed in upgrade/m);
+    expect(stdout).not.toContain('spare Node');
+    expect(code).toBe(1);
+  });
+});
+
+describe('the text report of try', () => {
   it('gives one line for each cause, while JSON has every finding and note', async () => {
     const file = write(
       ...['a', 'b', 'c'].map((name) => app(name, usesSecret('db'))),

@@ -2,7 +2,6 @@
 // one that failed before it was deleted, and a CRD that is never established.
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { namesConflictOf } from '../../../../client/apply/apply-order.js';
-import { describeObject } from '../../../report.js';
 import {
   conditionsOf,
   describeReadiness,
@@ -15,8 +14,7 @@ import { nameOf, type Entry } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Readiness } from '../../types.js';
 import type { Moments } from '../moments.js';
-import type { AssumptionContext, Problem, Rule } from '../rule.js';
-import { unrenderedSourceProvides } from '../shared/absence-assumptions.js';
+import type { Problem, Rule } from '../rule.js';
 
 const maxNamePrefixLength = 40;
 
@@ -27,7 +25,6 @@ export const workloadNotReadyRule: Rule = {
   example: 'A Pod requests 100 CPUs, or a Job fails.',
   fix: 'Follow the reason in the message.',
   checks: { workloads: checkReadiness },
-  assumptions: [{ ...unrenderedSourceProvides, explain: explainByUnrenderedSources }],
   blindSpots: [
     { phrase: 'the admission and scheduling of the future Pods of', appliesTo: hasNoPodsYet },
     {
@@ -68,9 +65,11 @@ function* checkCrd({ entry, object }: Subject): Iterable<Problem> {
 }
 
 function* checkReadiness({ snapshot, readiness, stuck }: Moments['workloads']): Iterable<Problem> {
+  const stuckUids = new Set(stuck.map(({ object }) => object.metadata.uid));
   for (const entry of snapshot.entries.filter(({ isUserCreated }) => isUserCreated)) {
-    const state = readiness.get(entry.object.metadata.uid);
-    if (state?.ready === false && !stuck.includes(entry)) yield describeUnready(entry, state);
+    const { uid } = entry.object.metadata;
+    const state = readiness.get(uid);
+    if (state?.ready === false && !stuckUids.has(uid)) yield describeUnready(entry, state);
   }
 }
 
@@ -103,17 +102,6 @@ function causesIn(reason: string, { object }: Entry): string[] {
     .replace(/\d+/g, '')
     .split(/[,.:;](?: |$)/)
     .map((clause) => clause.trim());
-}
-
-/**
- * A workload that is not ready names no missing object, so the problems that block its Pods are
- * judged in its place. If there are none, it has another cause, and stays a finding.
- */
-function explainByUnrenderedSources({ object }: Problem, context: AssumptionContext) {
-  const reasons = context.problems
-    .filter((it) => it.rule.blocksPods && describeObject(it.object) === describeObject(object))
-    .map((it) => unrenderedSourceProvides.explain(it, context));
-  return reasons.every(Boolean) && reasons[0];
 }
 
 /**

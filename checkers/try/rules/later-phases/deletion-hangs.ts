@@ -88,29 +88,39 @@ function* checkVolumeInUse(volume: Entry, snapshot: Snapshot): Iterable<Problem<
   };
 }
 
-/** Reports the finalizers that Kubernetes does not remove by itself, and that need an operator. */
-function* checkFinalizers(
+/** Returns the finalizers that Kubernetes does not remove by itself, and that need an operator. */
+export function findWaitingFinalizers(
   entry: Entry,
   snapshot: Snapshot,
   projectStartMs: number,
-): Iterable<Problem<Facts>> {
+): { readonly finalizers: readonly string[]; readonly keepsController: boolean } | undefined {
   const isCustom = entry.resource?.isCustom === true;
   const finalizers = (entry.object.metadata.finalizers ?? [])
     .filter((name) => !garbageCollectorFinalizers.includes(name))
     .filter((name) => isCustom || !kubernetesFinalizer.test(name));
-  if (finalizers.length === 0) return;
+  if (finalizers.length === 0) return undefined;
   // An operator names its finalizers after its API group, as in `example.com/cleanup`.
   const possibleOperatorGroups = finalizers.map((name) => name.replace(/\/.*/s, ''));
   if (isCustom) possibleOperatorGroups.push(entry.resource.group);
   const isOperatorRemoved = possibleOperatorGroups.some((it) =>
     removesOperatorOf(it, snapshot, projectStartMs),
   );
+  return { finalizers, keepsController: !isOperatorRemoved };
+}
 
+function* checkFinalizers(
+  entry: Entry,
+  snapshot: Snapshot,
+  projectStartMs: number,
+): Iterable<Problem<Facts>> {
+  const waiting = findWaitingFinalizers(entry, snapshot, projectStartMs);
+  if (waiting === undefined) return;
+  const { finalizers, keepsController } = waiting;
   yield {
     object: nameOf(entry),
     message: `its deletion waits for a controller to remove the finalizer ${finalizers.join(', ')}`,
     advice: ', but the operator is uninstalled with it; delete it first, as in a pre-delete hook',
-    keepsController: !isOperatorRemoved,
+    keepsController,
   };
 }
 

@@ -17,21 +17,21 @@ import type { Problem, Rule, RuleAssumption } from '../rule.js';
 import { isSingleNodeClaim } from '../shared/volumes.js';
 
 interface Facts {
-  /** Whether a new Pod has no place, and the old ones are on all Nodes. */
-  readonly fillsAllNodes?: boolean;
+  /** Whether the rollout has finished once the run had added a Node. */
+  readonly hasUsedSpareNode?: boolean;
 }
 
-export const clusterHasSpareNode: RuleAssumption<Facts> = {
+const clusterHasSpareNode: RuleAssumption<Facts> = {
   name: 'cluster-has-spare-node',
   summary:
-    'Your cluster has a spare Node for the rollout of a workload that fills the simulated ones.',
-  explain: ({ fillsAllNodes }) => fillsAllNodes && 'your cluster has a spare Node',
+    'Your cluster has a spare Node for the rollout of a workload that fills the simulated ones. The run adds that Node, and the rollout must then finish.',
+  explain: ({ hasUsedSpareNode }) => hasUsedSpareNode && 'your cluster has a spare Node',
 };
 
 export const rolloutStuckRule: Rule<Facts> = {
   name: 'rollout-stuck',
   severity: 'warning',
-  summary: 'A rollout cannot finish.',
+  summary: 'A rollout cannot finish. It is an error if the upgrade hangs in the run.',
   example:
     "A rolling update needs the old Pod's `ReadWriteOnce` claim, or its place under anti-affinity.",
   fix: 'Use `Recreate`, or `maxUnavailable: 1`.',
@@ -42,12 +42,12 @@ export const rolloutStuckRule: Rule<Facts> = {
 
 const hostnameLabel = 'kubernetes.io/hostname';
 
-const podsOf = ({ object: { metadata } }: Entry, snapshot: Snapshot): Pod[] =>
+export const podsOf = ({ object: { metadata } }: Entry, snapshot: Snapshot): Pod[] =>
   livePods(snapshot, metadata.namespace).filter(
     (pod) => snapshot.ownerOf(pod)?.object.metadata.uid === metadata.uid,
   );
 
-const isScheduled = ({ spec }: Pod): boolean => spec.nodeName !== undefined;
+export const isScheduled = ({ spec }: Pod): boolean => spec.nodeName !== undefined;
 
 /** Returns the parts of a workload's template that decide where its Pods fit. */
 function schedulingNeedsOf(workload: Entry) {
@@ -137,35 +137,35 @@ function findHeldClaim(workload: Entry, snapshot: Snapshot): string | undefined 
 
 /** Reports the rollouts that hang in this run, and those that could hang on a volume in another. */
 function* checkRollouts({
+  during,
   rolledOut,
   stuck,
+  givenSpareNode,
   after: { snapshot, readiness },
 }: Rollout): Iterable<Problem<Facts>> {
   for (const workload of rolledOut) {
     const object = nameOf(workload);
     const claim = findHeldClaim(workload, snapshot);
     const workloadReadiness = readiness.get(workload.object.metadata.uid);
+    const isStuck = stuck.includes(workload);
+    // For a stuck upgrade, this rule takes the place of the error `workload-not-ready`.
+    const severity = isStuck && during === 'upgrade' ? 'error' : 'warning';
     if (claim !== undefined) {
       const message = `a rollout hangs if the new Pod lands on another Node, because the old Pod keeps the ReadWriteOnce claim ${claim}`;
       yield {
         object,
+        severity,
         message,
         advice: '; use the strategy Recreate, or for one replica maxSurge: 0 and maxUnavailable: 1',
       };
-    } else if (stuck.includes(workload) && workloadReadiness !== undefined) {
+    } else if (isStuck && workloadReadiness !== undefined) {
       const message = `the rollout cannot finish: ${describeReadiness(workloadReadiness)}`;
-      yield { object, message, ...diagnosePlacement(workload, snapshot) };
+      const hasPlace = podsOf(workload, snapshot).every(isScheduled);
+      const advice = hasPlace ? '' : '; let an old Pod go first, with maxUnavailable: 1';
+      yield { object, severity, message, advice };
+    } else if (givenSpareNode.includes(workload) && workloadReadiness?.ready === true) {
+      const message = 'the rollout needs a Node without an old Pod, so one was added';
+      yield { object, message, hasUsedSpareNode: true };
     }
   }
-}
-
-/** Has advice if one of the workload's Pods fits no Node. */
-function diagnosePlacement(workload: Entry, snapshot: Snapshot): Facts & Pick<Problem, 'advice'> {
-  const pods = podsOf(workload, snapshot);
-  if (pods.every(isScheduled)) return {};
-  const usedNodes = new Set(pods.flatMap(({ spec }) => spec.nodeName ?? []));
-  return {
-    advice: '; let an old Pod go first, with maxUnavailable: 1',
-    fillsAllNodes: usedNodes.size === snapshot.list('Node').length,
-  };
 }
