@@ -6,6 +6,7 @@ import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.js';
 import { isCrd } from '../../client/apply/apply-order.js';
+import { adviseOnRemovedKind } from '../../client/diagnostics/removed-kinds.js';
 import { closestTo } from '../../runtime/text/suggest.js';
 import { groupKindOf, type GroupKind } from '../group-kind.js';
 import { knownProjects } from './known-projects.js';
@@ -21,7 +22,7 @@ export const standInAnnotation = 'frontdesk.test/stand-in';
 
 /**
  * Returns the kinds whose group is neither served nor defined by a CRD among the objects. An unknown
- * kind in a known group and a misspelled built-in group are mistakes, and are left out.
+ * kind in a known group, a removed kind and a misspelled built-in group are mistakes, and are left out.
  */
 export function findUnknownKinds(
   objects: readonly KubeObject[],
@@ -35,6 +36,7 @@ export function findUnknownKinds(
   for (const object of objects) {
     const { group, kind } = groupKindOf(object);
     if (knownGroups.has(group) || hasMisspelledGroup({ group, kind }, served)) continue;
+    if (adviseOnRemovedKind(group, kind) !== undefined) continue;
     const key = `${group}/${kind}`;
     const version = object.apiVersion.slice(group.length + 1);
     const earlier = found.get(key);

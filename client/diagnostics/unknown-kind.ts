@@ -6,6 +6,7 @@ import { findKindFeature } from '../../apiserver/releases/release.js';
 import { remedy } from '../../apiserver/rest/release-rules.js';
 import type { KindCatalog } from './kind-catalog.js';
 import { setTo, type Problem } from './problem.js';
+import { adviseOnRemovedKind } from './removed-kinds.js';
 import { abbreviate, findMisspelled, quote } from './wording.js';
 
 export type UnknownKind =
@@ -114,6 +115,9 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
   if (recent !== undefined) return recent;
 
   const unserved = describeUnserved(apiVersion, kind, catalog);
+  const advice = adviseOnRemovedKind(group, kind);
+  if (advice !== undefined) return mistake('kind', unserved, advice);
+
   const resources = catalog.resources.sort((a, b) => compareVersions(a.version, b.version));
   const inGroup = resources.filter((resource) => resource.group === group);
   // The group of a CRD has a dot, and another group's kind of the same name is unrelated to it.
@@ -167,8 +171,6 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
 function classifyUnmatched(apiVersion: string, kind: string, catalog: KindCatalog): UnknownKind {
   const { group, version } = parseApiVersion(apiVersion);
   const unserved = describeUnserved(apiVersion, kind, catalog);
-  if (kind === 'PodSecurityPolicy')
-    return mistake('kind', unserved, 'it was removed in 1.25; use Pod Security Admission');
   if (group === '' && version.includes('.'))
     return mistake(
       'apiVersion',

@@ -126,3 +126,23 @@ spec: {}
 apiVersion: install.istio.io/v1alpha1
 kind: IstioOperator
 spec: { profile: minimal }
+---
+# Kubernetes has removed the whole groups of these kinds.
+apiVersion: settings.k8s.io/v1alpha1
+kind: PodPreset
+metadata:
+  name: time-zone
+spec: {}
+---
+apiVersion: auditregistration.k8s.io/v1alpha1
+kind: AuditSink
+metadata:
+  name: sink
+spec: {}
+---
+# This is another project's kind.
+apiVersion: redhatcop.redhat.io/v1alpha1
+kind: PodPreset
+metadata:
+  name: time-zone
+spec: {}
