@@ -2,6 +2,7 @@
 import { JsonSyntaxError, parseJson } from './json/json.js';
 import { endOfString } from './json/util.js';
 import type { Json } from './kube-object.js';
+import { explainOversizedDocument, explainOversizedFile } from './manifest-budget.js';
 import type { AliasExpansion } from './yaml/alias-limit.js';
 import {
   columnAt,
@@ -26,6 +27,8 @@ export interface ParsedDocument extends DocumentText {
   readonly error: YamlSyntaxError | undefined;
   /** Whether a key is set twice, which may also be the effect of a merge key. */
   readonly overwritesKeys: boolean;
+  /** Whether a key is not stored as written, as `no` is stored as `false`. */
+  readonly changesKeys?: boolean;
   /** Undefined without aliases. */
   readonly aliases?: AliasExpansion | undefined;
 }
@@ -40,7 +43,8 @@ export const contentLineOf = ({ text, firstLine }: DocumentText): number =>
  * Yields each document, also after one with an error. A file that starts with `{` or `[` is tried
  * as a JSON stream. It may still be YAML in flow style, or one JSON value followed by YAML, so only
  * a second JSON value rules YAML out.
- * @param maxLength A longer document is not parsed, and has a DocumentTooLargeError.
+ * @param maxLength A longer document is not parsed, and has a DocumentTooLargeError. With a limit,
+ *   so has one that the heap cannot hold. Without one, the caller must keep a ManifestBudget.
  * @param parse Replaces `parseDocument`, and must apply `maxLength` itself.
  */
 export function* parseDocuments(
@@ -55,26 +59,34 @@ export function* parseDocuments(
   else yield* parseYamlStream(text, 1, parse);
 }
 
+/** Returns all documents at once. A file that the heap cannot hold is one document with an error. */
+export function parseAllDocuments(file: string, parse: Parser): ParsedDocument[] {
+  const reason = explainOversizedFile(file);
+  if (reason === undefined) return [...parseDocuments(file, undefined, parse)];
+  const source = { text: file, format: 'yaml', firstLine: 1, firstColumn: 1 } as const;
+  return [withError(source, new DocumentTooLargeError(1, reason))];
+}
+
 export function parseDocument(source: DocumentText, maxLength = Infinity): ParsedDocument {
   const { text, format, firstLine, firstColumn } = source;
   let overwritesKeys = false;
   const onDuplicate = (): void => {
     overwritesKeys = true;
   };
+  let changesKeys = false;
+  const onChangedKey = (): void => {
+    changesKeys = true;
+  };
   let aliases: AliasExpansion | undefined;
   const onAliases = (expansion: AliasExpansion): void => {
     aliases = expansion;
   };
   try {
-    if (text.length > maxLength)
-      throw new DocumentTooLargeError(
-        firstLine,
-        `the document is larger than ${maxLength >> 20} MiB`,
-      );
+    if (maxLength < Infinity) requireSize(source, maxLength);
     const value =
       format === 'json'
         ? parseJson(text, { onDuplicate })
-        : parseYamlDocument(text, { firstLine, onDuplicate, onAliases });
+        : parseYamlDocument(text, { firstLine, onDuplicate, onChangedKey, onAliases });
     if (format === 'yaml') requireOneDocument(text, firstLine);
     return {
       text,
@@ -84,6 +96,7 @@ export function parseDocument(source: DocumentText, maxLength = Infinity): Parse
       value,
       error: undefined,
       overwritesKeys,
+      changesKeys,
       aliases,
     };
   } catch (cause) {
@@ -93,6 +106,14 @@ export function parseDocument(source: DocumentText, maxLength = Infinity): Parse
     const column = columnAt(text, cause.offset);
     return withError(source, new YamlSyntaxError(line, cause.message, { cause, column }));
   }
+}
+
+function requireSize({ text, firstLine }: DocumentText, maxLength: number): void {
+  const reason =
+    text.length > maxLength
+      ? `the document is larger than ${maxLength >> 20} MiB`
+      : explainOversizedDocument(text);
+  if (reason !== undefined) throw new DocumentTooLargeError(firstLine, reason);
 }
 
 const withError = (source: DocumentText, error: YamlSyntaxError): ParsedDocument => ({

@@ -54,7 +54,33 @@ export class ManifestBudget {
     const limitBytes = this.#readLimitBytes();
     if (this.#neededBytes <= limitBytes) return;
     throw new Error(
-      `${name}: the manifests are too large for the heap limit of ${Math.round(limitBytes / 2 ** 20)} MiB; read fewer at a time, or raise the limit with NODE_OPTIONS=--max-old-space-size=MIB`,
+      `${name}: the manifests are ${describeExcess(limitBytes, 'read fewer at a time')}`,
     );
   }
+}
+
+const describeExcess = (limitBytes: number, advice: string): string =>
+  `too large for the heap limit of ${Math.round(limitBytes / 2 ** 20)} MiB; ${advice}, or raise the limit with NODE_OPTIONS=--max-old-space-size=MIB`;
+
+/** A check that reports a mistake holds the position of each node of that document. */
+const heapBytesPerLocatedNode = 1000;
+const heapBytesPerKeptNode = 200;
+
+/** Returns why a document cannot be parsed and checked within the heap, or undefined if it can. */
+export const explainOversizedDocument = (text: string): string | undefined =>
+  explainOversized('the document', text, heapBytesPerLocatedNode);
+
+/** Returns why the heap cannot hold all documents of a file at once, or undefined if it can. */
+export const explainOversizedFile = (text: string): string | undefined =>
+  explainOversized('the file', text, heapBytesPerKeptNode);
+
+function explainOversized(subject: string, text: string, bytesPerNode: number): string | undefined {
+  if (text.length * bytesPerNode <= minBudgetBytes) return undefined;
+  const nodeStart = /[\n,:[{]|[-?] /g;
+  let neededBytes = text.length * heapBytesPerByte;
+  while (nodeStart.test(text)) neededBytes += bytesPerNode;
+  if (neededBytes <= minBudgetBytes) return undefined;
+  const limitBytes = readHeapLimitBytes();
+  if (neededBytes <= limitBytes) return undefined;
+  return `${subject} is ${describeExcess(limitBytes, 'split it')}`;
 }

@@ -247,17 +247,30 @@ class FileCheck {
     if (!parsed.overwritesKeys) {
       const outcomes = this.#checkValue(parsed.value, [], context);
       // Another tool may give a meaning to the tags in its own file.
-      return outcomes.some(isChecked) ? withMistakes(locator.findLocalTags(), outcomes) : outcomes;
+      if (!outcomes.some(isChecked)) return outcomes;
+      return withMistakes(
+        [...locator.findLocalTags(), ...this.#findChangedKeys(context)],
+        outcomes,
+      );
     }
     const { diagnostics, objectStarts } = locator.findRepeatedKeys();
     if (objectStarts.length === 0)
-      return withMistakes(diagnostics, this.#checkValue(parsed.value, [], context));
+      return withMistakes(
+        [...diagnostics, ...this.#findChangedKeys(context)],
+        this.#checkValue(parsed.value, [], context),
+      );
     // The keys repeat because a "---" is missing, so each object is checked on its own.
     const parts = splitAtLines(parsed, objectStarts).filter(({ error }) => error === undefined);
     return withMistakes(
       diagnostics,
       parts.flatMap((part) => this.#checkParsed(part)),
     );
+  }
+
+  /** An incomplete file goes through kustomize, which keeps a key such as `no` as it is written. */
+  #findChangedKeys({ document, locator }: DocumentContext): Diagnostic[] {
+    const isSentAsIs = this.#completeness === 'complete';
+    return isSentAsIs && document.changesKeys === true ? locator.findChangedKeys() : [];
   }
 
   /** Checks an object, or each item of a List. */

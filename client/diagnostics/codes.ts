@@ -12,8 +12,8 @@ export interface CodeDescription {
 /** A code stays the same when the wording of its messages changes. */
 export const diagnosticCodes = {
   syntax: {
-    summary: 'The file is not valid YAML or JSON.',
-    fix: 'Correct the indentation, or quote a value that has special characters. If another tool fills in the file, name it in `--preprocessed`.',
+    summary: 'The file is not valid YAML or JSON, or YAML does not read a word as it is written.',
+    fix: 'Correct the indentation, or quote a value that has special characters, or a key such as `no`. If another tool fills in the file, name it in `--preprocessed`.',
   },
   encoding: {
     summary: 'The file is not valid UTF-8.',

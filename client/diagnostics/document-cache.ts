@@ -1,8 +1,8 @@
 // Lets an editor check a file again after a keystroke, without repeating the work for the documents
 // that have not changed. It keeps no diagnostic, because their positions move.
 import {
+  parseAllDocuments,
   parseDocument,
-  parseDocuments,
   type ParsedDocument,
 } from '../../apiserver/apimachinery/document-stream.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -29,14 +29,12 @@ export class DocumentCache {
 
   /** Like `parseDocuments`, but an unchanged document keeps the identity of its value. */
   parseDocuments(text: string, maxLength: number): ParsedDocument[] {
-    const documents = [
-      ...parseDocuments(text, maxLength, (source) => {
-        const known = this.#documents.get(source.text);
-        return known?.format === source.format
-          ? { ...known, ...source }
-          : parseDocument(source, maxLength);
-      }),
-    ];
+    const documents = parseAllDocuments(text, (source) => {
+      const known = this.#documents.get(source.text);
+      return known?.format === source.format
+        ? { ...known, ...source }
+        : parseDocument(source, maxLength);
+    });
     const parsed = documents.filter(({ error }) => error === undefined);
     this.#documents = new Map(parsed.map((it) => [it.text, it]));
     return documents;

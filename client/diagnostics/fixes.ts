@@ -95,6 +95,9 @@ function replaceSpan({ start, end }: Span, old: string, text: string): Splice[] 
 export const addsNoText = ({ edits }: Fix): boolean =>
   edits.every(({ text }) => /^[\s"':,#\][}-]*$/.test(text));
 
+export const quoteKey = (source: DocumentText, { start, end }: Span): Fix =>
+  toFix(source, 'Put the key in quotes', [insertAt(start, '"'), insertAt(end, '"')]);
+
 /** Returns undefined if the field is not written in a form that the change can edit. */
 export function fixField(
   source: DocumentText,

@@ -11,7 +11,7 @@ import {
 } from '../../apiserver/apimachinery/yaml/syntax-error.js';
 import { printable, showInvisible } from '../../runtime/text/sanitize.js';
 import type { Diagnostic, DiagnosticRange, ExcerptLine, Fix } from './diagnostic.js';
-import { addsNoText, fixField } from './fixes.js';
+import { addsNoText, fixField, quoteKey } from './fixes.js';
 import { isSamePath, maxProblems, parentOf, type FieldPath, type Problem } from './problem.js';
 import { holdsSecret, isPublicField, maskMalformedKey } from './secrets.js';
 import { quote } from './wording.js';
@@ -208,6 +208,19 @@ export class Locator {
         severity: 'warning',
         message: 'a word that starts with "!" is read as a YAML tag, and is dropped from the value',
         hint: 'put the whole value in quotes if it is text',
+      }),
+    );
+  }
+
+  /** Warns of keys such as `no` and `1.10`, which are stored as `false` and `1.1`. */
+  findChangedKeys(): Diagnostic[] {
+    return this.#sourceMap.changedKeys.slice(0, maxProblems).map(({ span, stored }) =>
+      this.atRange(this.#rangeOf(span), {
+        code: 'syntax',
+        severity: 'warning',
+        message: `the key ${this.#source.text.slice(span.start, span.end)} is not read as a string, and is stored as ${quote(stored)}`,
+        hint: 'put the key in quotes',
+        fixes: [quoteKey(this.#source, span)],
       }),
     );
   }

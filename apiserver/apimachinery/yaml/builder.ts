@@ -13,6 +13,8 @@ export interface YamlOptions {
   readonly firstLine?: number;
   /** Receives `line 4: key "x" already set in map`, at most 100 times. The last value wins. */
   readonly onDuplicate?: (message: string) => void;
+  /** It is called for each key that is not stored as written, as `no` is stored as `false`. */
+  readonly onChangedKey?: () => void;
   /** It is called once, for a valid document that has aliases. */
   readonly onAliases?: (expansion: AliasExpansion) => void;
 }
@@ -32,6 +34,7 @@ export class YamlBuilder {
   readonly #events: readonly Event[];
   readonly #yaml: typeof JsYaml;
   readonly #onDuplicate: YamlOptions['onDuplicate'];
+  readonly #onChangedKey: YamlOptions['onChangedKey'];
   readonly #onAliases: YamlOptions['onAliases'];
   readonly #lines: LineCounter;
   /** The entry of a collection is undefined until the collection is complete. */
@@ -49,6 +52,7 @@ export class YamlBuilder {
     this.#events = events;
     this.#yaml = yaml;
     this.#onDuplicate = options.onDuplicate;
+    this.#onChangedKey = options.onChangedKey;
     this.#onAliases = options.onAliases;
     this.#lines = new LineCounter(source, options.firstLine);
   }
@@ -138,7 +142,10 @@ export class YamlBuilder {
       if (tag === 'merge' || (tag === undefined && this.#isPlain(event))) return undefined;
     }
     this.#countNodes(1);
-    return this.#keyString(value);
+    const key = this.#keyString(value);
+    if (typeof value !== 'string' && key !== this.#yaml.getScalarValue(this.#source, event))
+      this.#onChangedKey?.();
+    return key;
   }
 
   #keyString(value: Json): string {

@@ -29,6 +29,12 @@ export interface RepeatedKey {
   readonly repeated: Span;
 }
 
+/** A key such as `no` or `1.10`, which YAML 1.1 reads as a boolean or a number. */
+interface ChangedKey {
+  readonly span: Span;
+  readonly stored: string;
+}
+
 type ScalarEvent = Extract<Event, { valueStart: number }>;
 
 export class SourceMap {
@@ -36,6 +42,7 @@ export class SourceMap {
   readonly repeatedKeys: RepeatedKey[] = [];
   /** The tags such as `!word`, which Kubernetes drops from a scalar. */
   readonly localTags: Span[] = [];
+  readonly changedKeys: ChangedKey[] = [];
   readonly #yaml = loadJsYaml();
   readonly #rewrites: Rewrite[] = [];
   readonly #anchors = new Map<string, SourceNode>();
@@ -113,7 +120,7 @@ export class SourceMap {
     const entries = new Map<string | number, SourceNode>();
     const ownKeys = new Map<string, Span>();
     while (!this.#isAtEnd()) {
-      const name = this.#peekKey();
+      const name = this.#readKeyName();
       const key = this.#node().value;
       const { value, members } = this.#member(name ?? '');
       if (name === '<<' && members !== undefined) {
@@ -130,12 +137,16 @@ export class SourceMap {
     return entries;
   }
 
-  /** Returns undefined for a key that is an alias. */
-  #peekKey(): string | undefined {
+  /** It does not advance to the next event. Returns undefined for a key that is an alias. */
+  #readKeyName(): string | undefined {
     const event = this.#events[this.#eventIndex];
     if (event?.type !== this.#yaml.EVENT_ID.SCALAR) return undefined;
     const text = this.#yaml.getScalarValue(this.#source, event);
-    return resolveKey(resolveScalar(text, event.style === this.#yaml.SCALAR_STYLE.PLAIN) ?? text);
+    const isPlain = event.style === this.#yaml.SCALAR_STYLE.PLAIN && event.tagStart < 0;
+    const stored = resolveKey(resolveScalar(text, isPlain) ?? text);
+    if (stored !== undefined && stored !== text)
+      this.changedKeys.push({ span: this.#span(event.valueStart, event.valueEnd), stored });
+    return stored;
   }
 
   /** The span includes the quotes. A block scalar counts as empty, so that its key is marked. */

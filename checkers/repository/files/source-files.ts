@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { LRUCache } from 'lru-cache';
 import {
+  parseAllDocuments,
   parseDocument,
-  parseDocuments,
   type DocumentText,
   type ParsedDocument,
 } from '../../../apiserver/apimachinery/document-stream.js';
@@ -102,11 +102,7 @@ function parseOnce(source: DocumentText): ParsedDocument {
  * documents share their value, which must therefore not be changed.
  */
 export const parseFields = (file: string, text: string, cache?: DocumentCache): SourceField[] =>
-  (
-    cache?.parseDocuments(text, maxDocumentLength) ?? [
-      ...parseDocuments(text, maxDocumentLength, parseOnce),
-    ]
-  )
+  (cache?.parseDocuments(text, maxDocumentLength) ?? parseAllDocuments(text, parseOnce))
     .filter(({ value, error }) => value !== null || error !== undefined)
     .map((document) => ({ file, document, path: [], value: document.value }));
 

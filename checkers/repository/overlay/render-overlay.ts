@@ -134,7 +134,10 @@ export async function renderOverlay(
   const plain = await readFiles(plainFiles, context.repository);
   const hasBases = plainFiles.length < overlay.entries.length;
   const hasFields = !Object.values(overlay.fields).every(isEmpty);
-  if (plain.errors.length > 0 || !(hasBases || hasFields || hasDuplicates(plain))) {
+  // Kustomize reads a key such as `no` as a string, which kubectl does not.
+  const changesKeys = plain.manifests.some(({ written }) => written?.document.changesKeys === true);
+  const needsBuild = hasBases || hasFields || changesKeys || hasDuplicates(plain);
+  if (plain.errors.length > 0 || !needsBuild) {
     if (plain.errors.length === 0) context.repository.markRead(plainFiles);
     return { ...plain, trees };
   }

@@ -1,4 +1,9 @@
+import { getHeapStatistics } from 'node:v8';
 import { expect, it } from '@jest/globals';
+import {
+  parseAllDocuments,
+  parseDocument,
+} from '../../../apiserver/apimachinery/document-stream.js';
 import { ManifestBudget } from '../../../apiserver/apimachinery/manifest-budget.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { readManifestSet } from '../../../client/manifests/manifests.js';
@@ -30,4 +35,14 @@ it('ends a set of files that has no end', async () => {
   await expect(readManifestSet({ filename: '.' }, { exists: () => true, read })).rejects.toThrow(
     'a.yaml: the manifests are too large for the heap limit',
   );
+});
+
+it('does not keep the documents of a file if only each one alone would fit', () => {
+  const document = `---\n[${'[],'.repeat(50_000)}]\n`;
+  const count = Math.ceil(getHeapStatistics().heap_size_limit / (200 * 100_000));
+  expect(parseAllDocuments(document, parseDocument)).toMatchObject([{ error: undefined }]);
+  const errors = parseAllDocuments(document.repeat(count), parseDocument).map((it) => it.error);
+  expect(errors.map(String)).toEqual([
+    expect.stringContaining('the file is too large for the heap'),
+  ]);
 });
