@@ -81,7 +81,7 @@ function findSuspects(outcomes: Outcomes, scope: Scope): Suspects {
   for (const [selected, outcome] of outcomes) {
     const { tree, index } = selected;
     // If some objects of a tree are unknown, as those of a remote base are, any selector may match.
-    if (outcome.type !== 'built' || tree.buildBlockers.length > 0 || awaitsBootstrap(selected)) {
+    if (outcome.type !== 'built' || hasUnknownObjects(selected)) {
       for (const layer of tree.layers)
         for (const selector of listSelectors(layer, index.sources)) suspects.clear(selector);
       continue;
@@ -95,6 +95,11 @@ function findSuspects(outcomes: Outcomes, scope: Scope): Suspects {
   }
   return suspects;
 }
+
+const hasUnknownObjects = (selected: SelectedTree): boolean =>
+  selected.tree.buildBlockers.length > 0 ||
+  awaitsBootstrap(selected) ||
+  selected.findDeliveryWithComponents?.() !== undefined;
 
 /**
  * Whether the tree's gotk-components.yaml is still empty. Flux's guide has users commit patches for

@@ -118,6 +118,17 @@ export function explainBuildFailure(
   };
 }
 
+const failsAtTop = (error: string, { top }: Tree): boolean =>
+  (pathPrefixes.exec(error)?.[1] ?? top.directory) === top.directory;
+
+/** Whether the top kustomization itself has nothing to build. */
+export const isEmptyTop = (error: string, tree: Tree): boolean =>
+  error.includes('kustomization.yaml is empty') && failsAtTop(error, tree);
+
+/** Whether a patch or a replacement of the top kustomization has found no object. */
+export const lacksObjectAtTop = (error: string, tree: Tree): boolean =>
+  /no matches for Id|nothing selected by/.test(error) && failsAtTop(error, tree);
+
 /**
  * Removes the outer quotes and the escapes: `"unknown field \"a\""` becomes `unknown field "a"`.
  */

@@ -121,6 +121,23 @@ export function createCompletingDeliveryFinder(
   };
 }
 
+/** Returns the name of a delivery that adds components, and so objects, to a kustomization. */
+export function findDeliveryWithComponents(
+  directory: string,
+  survey: Survey,
+  sources: SourceFiles,
+): string | undefined {
+  if (survey.gitOps.listFilesNaming(directory).length === 0) return undefined;
+  // The owners also include the deliveries of a parent directory, whose components go there.
+  const namesDirectory = (path: string): boolean =>
+    path.includes('{') ||
+    survey.gitOps.sourceRoots.some((root) => join(root, path, '.') === directory);
+  const delivery = finderOf(survey, sources)
+    .find(directory)
+    .find(({ owner, addsComponents }) => addsComponents && listPaths(owner).some(namesDirectory));
+  return delivery && describeOwner(delivery.owner);
+}
+
 /** Whether a delivery of `path` may add a required field to an object. */
 function mayComplete(delivery: OwnerEdits, candidate: Candidate, path: string): boolean {
   const { owner, edits, hasUnknownEdits, setsNamespace } = delivery;
@@ -181,6 +198,7 @@ export function listDeliveredNames(object: ObjectName, edits?: DeliveryEdits): O
 /** The edits of one delivery. `owner` is its Flux or Argo CD object. */
 interface OwnerEdits extends DeliveryEdits {
   readonly owner: SourceField;
+  readonly addsComponents: boolean;
 }
 
 /** The kustomize settings that are written in a delivery, or in a patch that changes a delivery. */
@@ -223,6 +241,7 @@ class EditFinder {
     const allSettings = [this.#settingsOf(owner), ...fromPatchesOfOwner];
     return {
       owner,
+      addsComponents: components.length > 0,
       edits: [
         ...allSettings.flatMap((it) => it.patches),
         ...components.flatMap((it) => (it === 'unknown' ? [] : listEdits(it, this.#sources))),

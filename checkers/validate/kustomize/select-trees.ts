@@ -23,6 +23,7 @@ import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
 import {
   createCompletingDeliveryFinder,
   findDeliveryEdits,
+  findDeliveryWithComponents,
   type DeliveryEdits,
   type CompletingDeliveryFinder,
 } from './delivery-edits.js';
@@ -43,6 +44,8 @@ export interface SelectedTree {
    * an object. It is absent if no such delivery applies the tree.
    */
   readonly findCompletingDelivery?: CompletingDeliveryFinder | undefined;
+  /** Returns the name of a delivery that adds components, whose objects a plain build lacks. */
+  readonly findDeliveryWithComponents?: () => string | undefined;
   /** Whether Flux may build the tree, although no delivery that was rendered does. */
   readonly mayBeBuiltByFlux?: () => boolean;
   /**
@@ -157,6 +160,7 @@ function toSelectedTree(
     findCompletingDelivery: areAllEditsKnown
       ? undefined
       : createCompletingDeliveryFinder(directory, survey, index.sources, deployed),
+    findDeliveryWithComponents: () => findDeliveryWithComponents(directory, survey, index.sources),
     mayBeBuiltByFlux: () => mayFluxBuild(tree, survey),
   };
 }

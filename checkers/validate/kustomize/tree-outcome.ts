@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
+import { DocumentTooLargeError } from '../../../apiserver/apimachinery/yaml/syntax-error.js';
 import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.js';
 import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
 import { namespacedReferences } from '../../repository/kustomize/fields.js';
@@ -98,6 +99,7 @@ function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | undefine
   if (tree.top.isComponent && !isArgumentOfK) return { type: 'unused-component' };
   if (hasUnparsableSettings(tree, index.sources) || tree.mistakes.length > 0)
     return { type: 'unbuildable' };
+  if (findOversizedResource(tree, index.sources) !== undefined) return { type: 'unbuildable' };
   if (tree.buildBlockers.length > 0) {
     // With `-k`, the user asks for the build of `kubectl apply -k`, which does fetch remote bases.
     // Some blockers, such as `helmCharts`, make that command fail too.
@@ -121,6 +123,15 @@ const hasUnparsableSettings = ({ roles }: Tree, sources: SourceFiles): boolean =
       (role === 'kustomization' || role === 'plugin') &&
       sources.documentsOf(file).some(({ document }) => document.error !== undefined),
   );
+
+/** Kustomize may take minutes for such a file, and its output could not be read either. */
+export const findOversizedResource = (
+  { resources }: Tree,
+  sources: SourceFiles,
+): SourceField | undefined =>
+  resources
+    .flatMap((file) => sources.documentsOf(file))
+    .find(({ document }) => document.error instanceof DocumentTooLargeError);
 
 /**
  * Whether a build adds no field to any object, apart from a namespace. That is so if the tree's
@@ -159,7 +170,9 @@ function canSkipBuild({ layers, resources }: Tree, sources: SourceFiles): boolea
   const buildMayChangeValidity =
     namespaces.some((namespace) => !validNamespace.test(namespace)) ||
     (setsNamespace && objects.some(lacksNamespaceInReference)) ||
-    objects.some(({ document }) => ambiguousScalar.test(document.text));
+    objects.some(
+      ({ document }) => ambiguousScalar.test(document.text) || document.changesKeys === true,
+    );
   return !buildMayChangeValidity;
 }
 

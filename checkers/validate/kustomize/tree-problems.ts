@@ -4,13 +4,14 @@ import { quote } from '../../../client/diagnostics/wording.js';
 import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
 import { noProgramReason } from '../../repository/kustomize/program.js';
 import type { BuildBlocker } from '../../repository/kustomize/tree.js';
-import { explainBuildFailure } from './build-failure.js';
+import { portableNameOf } from '../../repository/files/working-directory.js';
+import { explainBuildFailure, isEmptyTop, lacksObjectAtTop } from './build-failure.js';
 import type { SelectedTree } from './select-trees.js';
-import type { TreeOutcome } from './tree-outcome.js';
+import { findOversizedResource, type TreeOutcome } from './tree-outcome.js';
 
 /** Returns the reasons why a tree was not built, or why its build has failed. */
 export function listBuildProblems(
-  { tree, index, delivery }: SelectedTree,
+  { tree, index, delivery, findDeliveryWithComponents }: SelectedTree,
   outcome: TreeOutcome,
 ): KustomizeProblem[] {
   // If the tree was built for a Flux or Argo CD object, deployed/delivery-checks.ts reports the
@@ -22,7 +23,20 @@ export function listBuildProblems(
     return [toNotBuiltWarning({ at: tree.top.content, reason: 'the workspace is not trusted' })];
   if (outcome.type === 'failed') {
     const { reason, hint } = outcome.failure;
+    const owner = findDeliveryWithComponents?.();
+    // The report lists the delivery as not checked, and an empty kustomization has nothing else.
+    if (owner !== undefined && isEmptyTop(reason, tree)) return [];
+    if (owner !== undefined && lacksObjectAtTop(reason, tree))
+      return [
+        toNotBuiltWarning({ at: tree.top.content, reason: `it needs the components of ${owner}` }),
+      ];
     return [{ ...explainBuildFailure(reason, tree, index.sources), hint }];
+  }
+  const oversized = findOversizedResource(tree, index.sources);
+  if (oversized !== undefined) {
+    const reason = oversized.document.error?.reason ?? '';
+    const message = `not built, because of ${portableNameOf(oversized.file)}: ${reason}`;
+    return [...tree.mistakes, { at: tree.top.content, code: 'too-large', message }];
   }
   // A build blocker, such as a remote base, is reported only if it has prevented the build. With
   // `-k`, for example, kustomize runs although a base is remote.

@@ -1,7 +1,8 @@
 // Which files, settings and CRDs a verdict depends on.
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
+import { program } from '../../support/program.js';
 import { useFiles } from '../../support/use-files.js';
 import { putProgramsOnPath } from '../try/programs-on-path.js';
 import { check, validate } from './check.js';
@@ -147,3 +148,15 @@ it('reads a named pipe only once', async () => {
   spawn('cp', ['source.txt', 'pipe.yaml']);
   expect(await check({ paths: 'pipe.yaml' })).toEqual(['pipe.yaml:4 unknown-field']);
 });
+
+it('validate refuses a document that would exhaust a small heap', () => {
+  useFiles({
+    'kustomization.yaml': 'resources: [a.yaml]',
+    'a.yaml': configMap(`x: [${'{a: []},'.repeat(1_000_000)}]\n`),
+  });
+  const args = ['--max-old-space-size=200', program, 'validate', '.'];
+  const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  expect(stdout).toContain('a.yaml:1:1: error: the document is too large for the heap limit');
+  expect(stdout).toContain('error: not built, because of a.yaml: the file is too large');
+  expect(status).toBe(1);
+}, 120_000);

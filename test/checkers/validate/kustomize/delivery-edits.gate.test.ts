@@ -77,3 +77,49 @@ describe('a Pod without an image, beside an ApplicationSet', () => {
     expect(await check()).toEqual(missingImage);
   });
 });
+
+const fluxKustomization = (spec: string): string => `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: web, namespace: flux-system}
+spec: {path: ./apps/web, prune: true, interval: 1m, ${spec}}
+`;
+const settings = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: default}\n';
+const checkFlux = () => check({ ignore: ['missing-schema'] });
+
+describe('a kustomization that a delivery from another source fills with components', () => {
+  const sourceRef = 'sourceRef: {kind: GitRepository, name: other}';
+  const empty = 'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n';
+  const patch = 'patch: "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: b}}"';
+  const useKustomization = (fields: string) => {
+    useFiles({
+      'cluster/web.yaml': fluxKustomization(`${sourceRef}, components: [../../settings]`),
+      'apps/web/kustomization.yaml': empty + fields,
+      'settings/kustomization.yaml':
+        'apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [a.yaml]\n',
+      'settings/a.yaml': settings,
+    });
+  };
+
+  it.each([
+    ['may be empty', '', []],
+    ['may have a target among them', `patches: [{target: {name: a}, ${patch}}]`, []],
+    ['is not built if a patch needs them', `patches: [{${patch}}]`, [/not-built/]],
+    ['still fails for its own mistake', 'patches: [{patch: nonsense}]', [/build-failed/]],
+  ])('%s', async (_case, fields, findings) => {
+    useKustomization(fields);
+    expect(await checkFlux()).toEqual(findings.map((it) => expect.stringMatching(it)));
+  });
+});
+
+it.each([
+  ['a kustomization', { 'apps/web/kustomization.yaml': 'resources: [a.yaml]' }],
+  [
+    'Flux',
+    {
+      'cluster/web.yaml': fluxKustomization('sourceRef: {kind: GitRepository, name: flux-system}'),
+    },
+  ],
+])('the key `no` is no mistake under %s, because kustomize keeps it', async (_case, others) => {
+  useFiles({ ...others, 'apps/web/a.yaml': `${settings}data: {no: Hei}\n` });
+  expect(await checkFlux()).toEqual([]);
+});
