@@ -5,7 +5,6 @@
 // - `build` runs code that finds out the amount as it goes. If the budget is used up, the partial
 //   result is discarded, and the code runs again after a wait.
 // - `beginWait` charges output that the client has not read yet. It never waits.
-import type { ResponseBudget } from './response-budget.js';
 import type { ResponseShare } from './response-share.js';
 
 /** A smaller response is not charged, and never waits. */
@@ -26,6 +25,22 @@ export interface HoldOwner {
   createError(cause: 'timeout' | 'closed'): Error;
   /** Called when the response cannot go on for a while, because of the budget or of its client. */
   onIdle?(): void;
+}
+
+/** The parts of the ResponseBudget that a hold uses. */
+interface HoldBudget {
+  readonly small: ResponseShare;
+  readonly large: ResponseShare;
+  readonly writes: ResponseShare;
+  readonly snapshots: ResponseShare;
+  readonly onGrowth: ((bytes: number) => void) | undefined;
+  evictedCount: number;
+  refusedCount: number;
+  /** Calls the hold's `onSecond` from now on. */
+  track(hold: ResponseHold): void;
+  untrack(hold: ResponseHold): void;
+  retainBuffer(buffer: ArrayBufferLike): void;
+  releaseBuffer(buffer: ArrayBufferLike): void;
 }
 
 /** Aborts a build that must wait for memory. */
@@ -49,7 +64,7 @@ export class ResponseHold {
   share: ResponseShare;
   /** For how long the client has read nothing of the waiting output. */
   stalledSeconds = 0;
-  readonly #budget: ResponseBudget;
+  readonly #budget: HoldBudget;
   readonly #owner: HoldOwner;
   #chargedBytes = 0;
   #reservedBytes = 0;
@@ -63,7 +78,7 @@ export class ResponseHold {
   #reservationSecondsLeft = Infinity;
   #queuePlace: QueuePlace | undefined;
 
-  constructor(budget: ResponseBudget, owner: HoldOwner) {
+  constructor(budget: HoldBudget, owner: HoldOwner) {
     this.#budget = budget;
     this.#owner = owner;
     this.share = budget.small;

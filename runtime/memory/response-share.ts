@@ -1,12 +1,18 @@
 // One share of the ResponseBudget, with the queue of the responses that wait for it. A response is
 // admitted while any of the share is free, so one that is larger than the share is served too.
-import type { ResponseHold } from './response-hold.js';
 
 /**
  * After this long without progress, a client counts as stalled. The kernel buffers up to 4 MB for a
  * connection and accepts more once a third has been read, so 150 kB/s always shows as progress.
  */
 export const stallSeconds = 10;
+
+/** What a share needs to know about a ResponseHold. */
+interface Holder {
+  readonly share: ResponseShare;
+  readonly isCharged: boolean;
+  evict(): void;
+}
 
 interface Waiter {
   /** True if the response's size is unknown until it has been built. */
@@ -18,8 +24,8 @@ export class ResponseShare {
   limitBytes = 0;
   usedBytes = 0;
   /** The responses that are being built, oldest first. */
-  readonly builds = new Set<ResponseHold>();
-  readonly #queue = new Map<ResponseHold, Waiter>();
+  readonly builds = new Set<Holder>();
+  readonly #queue = new Map<Holder, Waiter>();
   #isAdmitting = false;
 
   get isFull(): boolean {
@@ -44,12 +50,12 @@ export class ResponseShare {
     return this.#queue.size;
   }
 
-  enqueue(hold: ResponseHold, waiter: Waiter): void {
+  enqueue(hold: Holder, waiter: Waiter): void {
     this.#queue.set(hold, waiter);
     this.admitQueued();
   }
 
-  dequeue(hold: ResponseHold): void {
+  dequeue(hold: Holder): void {
     this.#queue.delete(hold);
   }
 
@@ -61,7 +67,7 @@ export class ResponseShare {
    * Disconnects stalled clients until some of the share is free. The newest requests get that
    * memory, because those that arrived together with stalled ones are likely to stall as well.
    */
-  evictIfFull(findStalled: (seconds: number) => readonly ResponseHold[]): void {
+  evictIfFull(findStalled: (seconds: number) => readonly Holder[]): void {
     if (!this.isFull) return;
     for (const hold of findStalled(stallSeconds)) {
       if (hold.share !== this || !hold.isCharged || this.usedBytes < this.limitBytes) continue;
@@ -72,7 +78,7 @@ export class ResponseShare {
     }
   }
 
-  #admit(waiters: Iterable<readonly [ResponseHold, Waiter]>): void {
+  #admit(waiters: Iterable<readonly [Holder, Waiter]>): void {
     // An admission changes `usedBytes`, which calls `admitQueued` again.
     if (this.#isAdmitting) return;
     this.#isAdmitting = true;
