@@ -9,7 +9,7 @@ import {
   describeUncheckedSecrets,
 } from '../rules/later-phases/config-changes.js';
 import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.js';
-import type { RunContext } from '../rules/moments.js';
+import type { Rollout, RunContext } from '../rules/moments.js';
 import type { RuleProblem } from '../rules/rule.js';
 import { describeChanges, findRolledOut } from '../snapshot/changes.js';
 import { findUnready, hasSucceeded, type ClusterState } from '../snapshot/readiness.js';
@@ -47,13 +47,9 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
   if (hasFailed)
     return { ...stoppedAtFailure(description), problems: checkCrds(await trial.observe()) };
 
-  const state = await waitForProject(trial);
-  const rolledOut = findRolledOut(before, state.snapshot);
-  const { after, givenSpareNode } = await finishRollouts(trial, rolledOut, before, state);
+  const rollout = await waitForRollout(trial, before);
+  const { after, stuck } = rollout;
   const run = trial.runContext(sinceMs);
-  const stuck = findUnready(rolledOut, after).filter((it) =>
-    isBlockedByOldPods(it, before, after.snapshot),
-  );
   const inputs = [earlier.oldVersion?.preparation ?? {}, input];
   const changesOnlyVersions = installOld === undefined && !hasNewValues(trial.settings);
   const upgraded = {
@@ -68,11 +64,7 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
   const problems = [
     // With --base, `runPhase` compares the problems of every phase.
     ...(trial.settings.base === undefined ? attributeToOldVersion(ofObjects, earlier) : ofObjects),
-    ...applyRules(
-      'rollout',
-      { during: 'upgrade', before, after, rolledOut, stuck, givenSpareNode },
-      run,
-    ),
+    ...applyRules('rollout', rollout, run),
     ...applyRules('upgrade', upgraded, run),
     ...checkCrds(after.snapshot),
   ];
@@ -91,6 +83,16 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
     ],
     checked: [installOld ? `${description}, and then ${describeObjectChecks(after)}` : description],
   };
+}
+
+async function waitForRollout(trial: Trial, before: Snapshot): Promise<Rollout> {
+  const state = await waitForProject(trial);
+  const rolledOut = findRolledOut(before, state.snapshot);
+  const { after, givenSpareNode } = await finishRollouts(trial, rolledOut, before, state);
+  const stuck = findUnready(rolledOut, after).filter((it) =>
+    isBlockedByOldPods(it, before, after.snapshot),
+  );
+  return { during: 'upgrade', before, after, rolledOut, stuck, givenSpareNode };
 }
 
 /**
