@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { createInterface } from 'node:readline';
-import { clearInterval, setInterval } from 'node:timers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from '@jest/globals';
+import { systemClock } from '../../runtime/time/clock.js';
 import { configMap } from '../support/objects/objects.js';
 import { largeBytes } from './backend.js';
 import { ObservedServer } from './observed-server.js';
@@ -41,6 +41,21 @@ export async function startLimitedServer() {
 
 const readUsedMib = ({ pid }) =>
   /RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1] / 1024;
+
+/** Returns a function that stops the sampling, and returns the peak in MiB. */
+function startSampling(server) {
+  let peakMib = 0;
+  let cancel;
+  const sample = () => {
+    peakMib = Math.max(peakMib, readUsedMib(server));
+    cancel = systemClock.after(10, sample);
+  };
+  sample();
+  return () => {
+    cancel();
+    return Math.ceil(peakMib);
+  };
+}
 
 /** Resolves to the response, as an administrator. */
 export async function download(server, path) {
@@ -125,8 +140,8 @@ async function untilSettled(server, calls) {
  * one response of the route to its end, if it has one. Returns the server's peak memory in MiB.
  */
 export async function stallClients(server, route, { countPerProtocol, whileStalled }) {
-  let peakMib = 0;
-  const sampler = setInterval(() => (peakMib = Math.max(peakMib, readUsedMib(server))), 10);
+  const stopSampling = startSampling(server);
+  let peakMib;
   const calls = [];
   server.backend.mode = 'flooding';
   const stopWriting = await startWriting(server);
@@ -147,9 +162,9 @@ export async function stallClients(server, route, { countPerProtocol, whileStall
   } finally {
     for (const { socket } of calls) socket.destroy();
     server.backend.drop();
-    await stopWriting().finally(() => clearInterval(sampler));
+    await stopWriting().finally(() => (peakMib = stopSampling()));
   }
   while ((await server.run('responseBytes')) > 0) await delay(100);
   expect(await server.run('takeErrors')).toEqual([]);
-  return Math.ceil(peakMib);
+  return peakMib;
 }
