@@ -20,7 +20,7 @@ import type { EventOfType, KeyChange } from './events.js';
 import { describeValue, summarizeValue } from './value-summary.js';
 import { loadOnDemand } from '../runtime/process/file-descriptors.js';
 import type { KeyResponse, ListedKey, TableResponse } from './api-types.js';
-import { firstPageLimit, nextPageLimit } from '../apiserver/storage/page-limit.js';
+import { firstPageLimit, maxPageBytes, nextPageLimit } from '../apiserver/storage/page-limit.js';
 import { readPages } from '../apiserver/storage/read-pages.js';
 
 const loadColumns = loadOnDemand(() => import('./object-columns.js'));
@@ -88,7 +88,7 @@ export class KeyBrowser {
     for (let listedCount = 0; ;) {
       const keysOnly = listedCount >= maxValues && !this.#listsAllSizes;
       const limit = keysOnly ? keysPerPage : valueLimit;
-      const page = await this.#store.range({ ...range, limit, keysOnly });
+      const page = await this.#store.range({ ...range, limit, keysOnly, maxBytes: maxPageBytes });
       range.revision ||= page.revision;
       const keys: ListedKey[] = [];
       for (const kv of page.kvs) {

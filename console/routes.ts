@@ -82,7 +82,7 @@ export type RouteHandler = (
   viewer: Viewer,
 ) => Promise<void> | void;
 
-/** Limits the concurrent requests of a route that reads the store. */
+/** Limits the concurrent requests of a route that reads the store or the recorded events. */
 function limited(handler: RouteHandler): RouteHandler {
   const limiter = new ConcurrencyLimiter({
     maxActive: maxConcurrentReads,
@@ -211,9 +211,8 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
       if (request) response.json(await deps.keyBrowser.changesOf(request));
       else response.status(404).json({ message: `request ${id} is no longer in the log` });
     }),
-  '/trace':
-    ({ eventBuffer, now }) =>
-    async ({ query }, response, { user }) => {
+  '/trace': ({ eventBuffer, now }) =>
+    limited(async ({ query }, response, { user }) => {
       if (user !== undefined)
         throw new ConsoleRequestError(
           'downloading a trace requires the console link printed at startup',
@@ -228,7 +227,7 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
         await (hasCapacity ? yieldToEventLoop() : waitForDrain(response));
       }
       response.end(file.end(now()));
-    },
+    }),
 };
 
 export const controlHandler =

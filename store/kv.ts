@@ -44,6 +44,11 @@ export interface RangeQuery extends KeyRange {
   readonly revision?: Revision;
   /** The maximum number of key-values. Absent, zero or negative means no limit. */
   readonly limit?: number;
+  /**
+   * Lets the embedded store end an unsorted, unfiltered read early, as `limit` does, once its values
+   * have this size. An external etcd ignores it.
+   */
+  readonly maxBytes?: number;
   readonly keysOnly?: boolean;
   readonly countOnly?: boolean;
   /**

@@ -1,8 +1,10 @@
 // Chooses the number of keys for each read of a range, so that a page has about the same size
-// whatever its values are. The store limits a read only by its number of keys.
+// whatever its values are. An external etcd limits a read only by its number of keys.
 import type { KeyValue } from '../../store/index.js';
 
 export const targetPageBytes = 2 * 2 ** 20;
+/** Large values can follow small ones, so the embedded store also ends a page at this size. */
+export const maxPageBytes = 2 * targetPageBytes;
 /** Nothing is known about the values before the first page. */
 export const firstPageLimit = 4;
 const maxPageLimit = 10_000;

@@ -1,6 +1,6 @@
 // Reads a range of keys at one revision, and holds only one page of it at a time.
 import type { KeyValueStore, RangeQuery, RangeResult } from '../../store/index.js';
-import { firstPageLimit, nextPageLimit } from './page-limit.js';
+import { firstPageLimit, maxPageBytes, nextPageLimit } from './page-limit.js';
 
 /** Yields at least one page. The first has the revision and the count of the whole range. */
 export async function* readPages(
@@ -10,7 +10,8 @@ export async function* readPages(
   let { key, revision = 0, limit: remaining } = query;
   let limit = firstPageLimit;
   for (;;) {
-    const page = await store.range({ ...query, key, revision, limit: Math.min(limit, remaining) });
+    const size = { limit: Math.min(limit, remaining), maxBytes: maxPageBytes };
+    const page = await store.range({ ...query, key, revision, ...size });
     yield page;
     const last = page.kvs.at(-1);
     remaining -= page.kvs.length;

@@ -104,7 +104,7 @@ export class ProcessMemory {
         this.#containerLimitBytes = this.#readContainerLimitBytes();
         if (this.#containerLimitBytes !== limitBytes) this.#onResize?.();
       }
-      if (this.#memory.isAtLeast('full')) this.#collectIfContainerIsFull();
+      if (this.#memory.isAtLeast('tight')) this.#collectIfContainerIsFull();
     }
   }
 

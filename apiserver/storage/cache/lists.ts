@@ -9,7 +9,13 @@ import type { WatchCache } from './watch-cache.js';
 import type { ReadVersion } from './read-version.js';
 import { toApiError } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../keys.js';
-import { firstPageLimit, memoryOf, nextPageLimit, targetPageBytes } from '../page-limit.js';
+import {
+  firstPageLimit,
+  maxPageBytes,
+  memoryOf,
+  nextPageLimit,
+  targetPageBytes,
+} from '../page-limit.js';
 import type { ResponseHold } from '../../../runtime/memory/response-hold.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { ListPage } from './watch-cache-types.js';
@@ -278,6 +284,7 @@ async function readPage(cache: WatchCache, page: StorePage): Promise<RangeResult
       key: from,
       end,
       limit,
+      maxBytes: maxPageBytes,
       ...(revision === 0 ? {} : { revision }),
     });
   } catch (error) {

@@ -89,7 +89,8 @@ function* readInOrder(
   { at, limit, meter }: ReadContext,
   onKvs: KeyValuesCallback,
 ): Incremental<RangeCount> {
-  const maxKvs = query.countOnly ? 0 : limit;
+  let maxKvs = query.countOnly ? 0 : limit;
+  let bytesLeft = query.maxBytes ?? Infinity;
   // A running transaction's own revision can still change, so its counts are not cached.
   const isFixed = at <= keyspace.revision;
   const cachedCount = isFixed ? keyspace.rangeCounts.find(query, at) : undefined;
@@ -103,6 +104,8 @@ function* readInOrder(
       : keyspace.read(record);
     kvs.push(kv);
     last = kv.key;
+    bytesLeft -= kv.value.length;
+    if (bytesLeft <= 0) maxKvs = count;
     return entryWork(kv.value.length);
   };
   for (const rest of forEachLiveKey(keyspace, query, at, visit, meter)) {

@@ -50,6 +50,18 @@ it('an exhausted response budget delays reads of the past, but no write or ordin
   expect([text.includes('"large"'), text.includes('"later"')]).toEqual([true, false]);
 });
 
+it('an exact list is complete if large objects follow small ones', async () => {
+  const names = Array.from({ length: 20 }, (_, index) => `mixed-${index + 10}`);
+  for (const [index, name] of names.entries()) {
+    const data = { a: 'x'.repeat(index < 4 ? 1 : 500_000) };
+    await server.api.post(configmaps, { metadata: { name, labels: { mixed: '' } }, data });
+  }
+  const { metadata } = JSON.parse((await server.request(`${configmaps}?limit=1`)).text);
+  const query = `labelSelector=mixed&resourceVersionMatch=Exact&resourceVersion=${metadata.resourceVersion}`;
+  const { items } = JSON.parse((await server.request(`${configmaps}?${query}`)).text);
+  expect(items.map((item) => item.metadata.name)).toEqual(names);
+});
+
 it('an exhausted watch budget refuses a watch, but no list', async () => {
   memory.watches.shedTo(0);
   expect((await server.request(watchPath)).code).toBe(429);
