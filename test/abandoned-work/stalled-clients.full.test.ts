@@ -48,7 +48,8 @@ const countPerProtocol = () => 100;
         return JSON.parse(Buffer.concat(chunks)).items.length;
       };
       const reading = readSlowly();
-      const whileStalled = () => expect(reading).resolves.toBe(80);
+      // The namespace also has kube-root-ca.crt.
+      const whileStalled = () => expect(reading).resolves.toBe(81);
       await stallClients(server, route, { countPerProtocol, whileStalled });
     },
     timeoutMs,
