@@ -1,4 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
+import { collectGarbage } from '../../support/garbage.js';
 import { until } from '../../support/until.js';
 import { list, openCachedPods, putPod, RemoteClient, watch } from './cache/cached-pods.js';
 
@@ -53,6 +54,26 @@ describe.each([
       ['ERROR 410'],
       linesAfter(10),
     ]);
+  });
+
+  it('reads a collected page again, and continues in the middle of a revision', async () => {
+    const { cache, clock, store, revisions, after } = await openWithEvictedChanges(options);
+    const reads = jest.spyOn(store, 'watch');
+    const client = new RemoteClient();
+    client.blocked = Promise.resolve();
+    // Each batch ends with a large object, before the small one of the same revision.
+    client.drained = async () => {
+      await clock.settle(10_000);
+      await collectGarbage();
+    };
+    (await cache.prepareWatch(after(24), { bookmarks: false })).start(client);
+
+    const expected = revisions
+      .slice(25)
+      .flatMap((revision) => [`MODIFIED a/large@${revision}`, `MODIFIED a/small@${revision}`]);
+    await until(() => client.lines.length >= expected.length);
+    expect(client.lines).toEqual(expected);
+    expect(reads.mock.calls.length).toBeGreaterThan(2);
   });
 
   it('forgets the pages that it has read when the history is dropped', async () => {
