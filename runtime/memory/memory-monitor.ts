@@ -12,7 +12,7 @@ import { thresholds } from './thresholds.js';
 const pollIntervalMs = 100;
 const rarePollIntervalMs = 1_000;
 const watchCloseMs = 250;
-/** Each collection that finds memory full disconnects the clients that have stalled for the next time. */
+/** How long a client may stall while memory is full. Each round of disconnects uses up a step. */
 const evictionStepsSeconds = [stallSeconds, 3, 1];
 /** Usage includes garbage, so it must stay high for a while to deserve a warning. */
 const warnAfterMs = 60_000;

@@ -1,6 +1,6 @@
 // Bounds the memory that responses hold until their clients have read them, for all of a server's
-// APIs. A response that needs much memory waits for it. If a share of the budget is used up, the
-// clients that have stopped reading are disconnected, so that they cannot keep the others waiting.
+// APIs. A response that needs much memory waits for it. Clients that have stopped reading are then
+// disconnected, so that they cannot keep it waiting.
 import type { Timer } from '../time/timer.js';
 import { ResponseHold, snapshotBytes, type HoldOwner } from './response-hold.js';
 import { ResponseShare } from './response-share.js';
@@ -98,7 +98,10 @@ export class ResponseBudget {
   /** Time is counted in sweeps, so that a blocked event loop makes no client look stalled. */
   readonly #sweep = (): void => {
     this.#cancelSweep = this.#clock.after(sweepIntervalMs, this.#sweep);
-    for (const share of this.#shares) share.evictIfFull(this.#stalledFor);
+    for (const share of this.#shares) {
+      // Unread output enters the small share without waiting. The others stop growing when full.
+      if (share === this.small || share.queuedCount > 0) share.evictIfFull(this.#stalledFor);
+    }
     for (const hold of [...this.#holds]) hold.onSecond();
     for (const share of this.#shares) share.admitQueued();
   };

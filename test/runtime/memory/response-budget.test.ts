@@ -68,11 +68,29 @@ describe('ResponseBudget', () => {
     expect(await passSeconds(1)).toEqual(['stalled evicted', 'newest built']);
   });
 
-  it('disconnects stalled clients only while their share is full', async () => {
-    respond('first', 20);
+  it('disconnects a stalled reader of a large response only when another one waits', async () => {
+    respond('first', 40);
     expect(await passSeconds(30)).toEqual(['first built']);
     respond('second', 20);
-    expect(await passSeconds(30)).toEqual(['second built', 'first evicted']);
+    expect(await passSeconds(1)).toEqual(['first evicted', 'second built']);
+  });
+
+  it('disconnects a stalled reader of a snapshot only when a fifth one waits', async () => {
+    const holds = ['first', 'second', 'third', 'fourth'].map(open);
+    for (const hold of holds) await hold.reserveSnapshot();
+    holds[0].beginWait(0);
+    expect(await passSeconds(30)).toEqual([]);
+    void open()
+      .reserveSnapshot()
+      .then(() => log.push('fifth admitted'));
+    expect(await passSeconds(1)).toEqual(['first evicted', 'fifth admitted']);
+  });
+
+  it('disconnects stalled clients once unread output has used up its share', async () => {
+    open('first').beginWait(20 * mib);
+    expect(await passSeconds(30)).toEqual([]);
+    open('second').beginWait(20 * mib);
+    expect(await passSeconds(30)).toEqual(['first evicted']);
   });
 
   it('never refuses a write that waits', async () => {
