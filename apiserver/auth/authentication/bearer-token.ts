@@ -98,11 +98,12 @@ function findLineError(line: string, fields: readonly string[] | undefined): str
 const tokenHeading = /^(?:(?:bearer|static|api|auth|access)?token|secret|password|key)s?$/;
 const userHeading = /^(?:user|username|name|login|account)s?$/;
 
-/** A test may well use the token `token`, so a second column must look like a heading too. */
+/** A test may well use the token `token`, so the other columns must look like headings too. */
 function isHeaderRow(fields: readonly string[]): boolean {
-  const [token = '', name = '', , groups = ''] = fields.map((field) =>
+  const [token = '', name = '', uid = '', groups = ''] = fields.map((field) =>
     field.toLowerCase().replaceAll(/[\s_<>-]/g, ''),
   );
+  if (/\d/.test(uid)) return false;
   return tokenHeading.test(token) && (userHeading.test(name) || groups === 'groups');
 }
 

@@ -40,12 +40,14 @@ describe('a token file', () => {
     );
   });
 
-  it.each(['token,admin,uid', 'a1b2,user,uid,groups', '#token,user,uid\na,anna,1'])(
-    'has one user with the text %j, which is no header row',
-    (text) => {
-      expect(parseTokenFile(text).size).toBe(1);
-    },
-  );
+  it.each([
+    'token,admin,uid',
+    'password,user,1001',
+    'a1b2,user,uid,groups',
+    '#token,user,uid\na,anna,1',
+  ])('has one user with the text %j, which is no header row', (text) => {
+    expect(parseTokenFile(text).size).toBe(1);
+  });
 
   it.each([' \r\n', '\r\r\n', '\r'])('keeps the quoted groups before the line end %j', (end) => {
     const users = parseTokenFile(`a,anna,1,"dev,ops"${end}b,bob,2,"ops"${end}`);
