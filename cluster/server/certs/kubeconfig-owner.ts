@@ -73,11 +73,12 @@ async function isReplaceable(
   if (writerDir === '') return !(await isRunning(cluster));
   const isOriginal = writer['path'] === resolve(path);
   const dataDir = durableDataDir(config);
+  const isWriter = dataDir !== undefined && isSameDirectory(writerDir, dataDir);
   // The lock of the data directory refuses a second server.
-  if (isOriginal && dataDir !== undefined && isSameDirectory(writerDir, dataDir)) return true;
-  const hasLostKeys = !existsSync(join(writerDir, 'pki', 'ca.crt'));
-  const isSuccessor = hasLostKeys && (isOriginal || isIssuedBy(document, config.dataDir));
-  return isSuccessor && !(await isRunning(cluster));
+  if (isWriter && isOriginal) return true;
+  if (!isWriter && existsSync(join(writerDir, 'pki', 'ca.crt'))) return false;
+  // A file at another path may come from a machine whose data directory has the same name.
+  return (isOriginal || isIssuedBy(document, config.dataDir)) && !(await isRunning(cluster));
 }
 
 const durableDataDir = ({ dataDir, inMemory }: WriterConfig): string | undefined =>

@@ -65,6 +65,15 @@ it('a server replaces its own kubeconfig, although it has a new CA or has moved'
   await expectReplacement('own', '--data-dir=moved');
 });
 
+it('a server replaces its own kubeconfig after a rename, and through a link to its directory', async () => {
+  useFiles({});
+  await run('--data-dir=data', '--kubeconfig=own');
+  fs.renameSync('own', 'renamed');
+  await expectReplacement('renamed', '--data-dir=data');
+  fs.symlinkSync('.', 'link');
+  await expectReplacement('link/renamed', '--data-dir=data');
+});
+
 it("a file without a record of its writer is replaced if it has a certificate of the server's CA", async () => {
   useFiles({});
   await run('--data-dir=data');
