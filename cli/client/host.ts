@@ -24,6 +24,8 @@ export interface ClientHost {
   readonly name: 'frontdesk' | 'kubectl';
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
+  /** Writes bytes to stdout unchanged. The browser's shell carries only text. */
+  readonly stdoutBytes?: (bytes: Uint8Array) => void;
   /** Keeps a redirected stdout from git and other users. Call it before printing a Secret. */
   readonly protectStdout?: () => void;
   /** Also receives each error and warning that is printed, so that an editor can mark it. */

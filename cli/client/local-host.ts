@@ -13,7 +13,7 @@ import {
 import type { ClientTransport } from '../../client/transport/transport.js';
 import { localInputs } from '../../client/manifests/local-manifests.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { protectDescriptor } from '../../runtime/files/protect-secret.js';
+import { protectStdout } from '../../runtime/files/protect-secret.js';
 import { readInputFile } from '../../runtime/files/read-input.js';
 import { screenOf, stdoutScreen } from '../output/screen.js';
 import { markStartupComplete } from '../process/startup-complete.js';
@@ -26,9 +26,8 @@ export const createLocalHost = (): ClientHost => ({
   name: 'frontdesk',
   stdout: (text) => process.stdout.write(text),
   stderr: (text) => process.stderr.write(text),
-  protectStdout: () => {
-    protectDescriptor(process.stdout.fd);
-  },
+  stdoutBytes: (bytes) => process.stdout.write(bytes),
+  protectStdout,
   // A terminal can be resized during a watch.
   get screen() {
     return stdoutScreen();

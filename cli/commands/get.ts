@@ -124,6 +124,13 @@ async function planManifests(
   };
 }
 
+/** The responses to these paths have a key, a token or stored data. */
+const secretPaths = [
+  /^\/store\//,
+  /^\/debug\/console-link/,
+  /^(\/at\/\d+)?\/api\/v1\/(.+\/)?secrets(\/|$)/,
+];
+
 /** Prints the response as it arrives, so that the path can also be that of a watch. */
 async function getRaw(
   path: string,
@@ -139,9 +146,11 @@ async function getRaw(
   const { pathname, search } = new URL(`http://server${path}`);
   const client = await connect(host, flags);
   try {
-    if (/^\/store\/|^\/api\/v1\/(.+\/)?secrets(\/|$)/.test(pathname)) host.protectStdout?.();
+    if (secretPaths.some((pattern) => pattern.test(pathname))) host.protectStdout?.();
     const request = { path: pathname + search, accept: 'application/json, */*' };
-    for await (const text of client.stream(request)) host.stdout(text);
+    if (host.stdoutBytes === undefined)
+      for await (const text of client.stream(request)) host.stdout(text);
+    else for await (const bytes of await client.bytes(request)) host.stdoutBytes(bytes);
     return 0;
   } finally {
     client.close();

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { Log } from '../../cluster/server/logger.js';
 import { startBackupServer } from '../../cluster/server/time-travel/backup-server.js';
 import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
-import { protectDescriptor } from '../../runtime/files/protect-secret.js';
+import { protectStdout } from '../../runtime/files/protect-secret.js';
 import { writeOutput } from '../../runtime/files/write-output.js';
 import { requireFlag, parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
 import { detectRoot } from '../../apiserver/storage/detect-layout.js';
@@ -52,7 +52,7 @@ export async function open(argv: readonly string[]): Promise<number> {
     try {
       const stopped = waitForShutdownOrHangup();
       const kubeconfig = await writeKubeconfig(flags.kubeconfig, server.kubeconfig);
-      if (server.consoleLink !== undefined) protectDescriptor(process.stdout.fd);
+      if (server.consoleLink !== undefined) protectStdout();
       process.stdout.write(`${summaryText(summary)}\n`);
       if (encryptionConfigFile === undefined && summary.prefixes.some((it) => it.encrypted > 0))
         warn(

@@ -13,7 +13,7 @@ import { startServer, type RunningServer } from '../../cluster/server/server.js'
 import type { ServerDeps } from '../../cluster/server/server-context.js';
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
 import { warnIfProxyIsUnusable } from '../process/proxy-warning.js';
-import { protectDescriptor } from '../../runtime/files/protect-secret.js';
+import { protectStdout } from '../../runtime/files/protect-secret.js';
 import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
@@ -86,7 +86,7 @@ export async function run(
   const stop = shutdown.abort.bind(shutdown);
   await beforeReady?.(server, shutdown.signal, stop).catch(stopAndRethrow);
   // The console's link has a token.
-  if (consoleServer) protectDescriptor(process.stdout.fd);
+  if (consoleServer) protectStdout();
   process.stdout.write(readyText[config.readyFormat](server, consoleServer?.newLink()));
   markStartupComplete();
   await Promise.race([

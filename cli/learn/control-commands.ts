@@ -105,6 +105,7 @@ export async function runControlCommand(
   )
     throw new UsageError(argumentErrors[argumentType]);
   const commands = (argumentType === 'nothing' ? [''] : args).map(command);
+  if (name === 'link') host.protectStdout?.();
   for (const each of commands) host.stdout(`${await deps.send(each)}\n`);
   if (name === 'heal' && args.includes('all')) {
     await waitForLeader(host);

@@ -28,7 +28,7 @@ import { runControlCommand } from './control-commands.js';
 import type { ListedMember, MemberState } from '../../console/events.js';
 import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
-import { protectDescriptor } from '../../runtime/files/protect-secret.js';
+import { protectStdout } from '../../runtime/files/protect-secret.js';
 import {
   checkReplaceable,
   withUserEntries,
@@ -81,7 +81,7 @@ async function runCluster(flags: Flags, shutdownRequested: Promise<void>): Promi
     const text = await Promise.race([starting, shutdownRequested]);
     if (text !== undefined) {
       // The console's link has a token.
-      protectDescriptor(process.stdout.fd);
+      protectStdout();
       process.stdout.write(text);
       await shutdownRequested;
     }

@@ -7,6 +7,8 @@ import { printable } from '../text/sanitize.js';
 import { formatMissingNames, literalName } from './git-ignore.js';
 
 export const privateMode = 0o600;
+/** In a worker thread, `process.stdout` has no descriptor. */
+export const stdoutFd = 1;
 
 /**
  * Protects the file behind a descriptor, such as a redirected standard output, which the shell has
@@ -23,6 +25,14 @@ export function protectDescriptor(fd: number): void {
   }
   const path = findPath(fd, stats);
   if (path !== undefined) excludeFromGit(path);
+}
+
+let isStdoutProtected = false;
+
+/** Only the first call has an effect, so that a list of Secrets runs git and warns only once. */
+export function protectStdout(): void {
+  if (!isStdoutProtected) protectDescriptor(stdoutFd);
+  isStdoutProtected = true;
 }
 
 /** Only Linux gives the path of a descriptor. Elsewhere, it is sought in the working directory. */

@@ -5,7 +5,7 @@ import { open, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { isatty } from 'node:tty';
 import { literalName } from './git-ignore.js';
-import { excludeFromGit, privateMode, protectDescriptor } from './protect-secret.js';
+import { excludeFromGit, privateMode, protectDescriptor, stdoutFd } from './protect-secret.js';
 import { partSuffix, replaceFile, type FileContents, type ReplaceOptions } from './replace-file.js';
 
 export interface OutputOptions extends Pick<ReplaceOptions, 'verify'> {
@@ -19,8 +19,6 @@ export type Destination =
   | { readonly type: 'stream' }
   /** A regular file, which may not exist yet. `path` is where the links lead. */
   | { readonly type: 'file'; readonly path: string };
-
-const stdoutFd = 1;
 
 /** @throws Error if nothing can be written there. */
 export function resolveDestination(path: string): Destination {

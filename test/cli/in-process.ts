@@ -17,7 +17,7 @@ export async function runCli(args: readonly string[]) {
   const result = { code: 0, stdout: '', stderr: '' };
   const spies = (['stdout', 'stderr'] as const).map((stream) =>
     jest.spyOn(process[stream], 'write').mockImplementation((text, onWritten) => {
-      result[stream] += String(text);
+      result[stream] += Buffer.from(text).toString();
       if (typeof onWritten === 'function') onWritten();
       return true;
     }),

@@ -10,6 +10,7 @@ itRuns(
   frontdesk snapshot save - | gzip > piped.db.gz
   gunzip piped.db.gz
   frontdesk snapshot save /dev/stdout > stdout.db
+  frontdesk get --raw /store/v1/snapshot > raw.db
   mkfifo fifo
   cat fifo > fifo.db &
   frontdesk snapshot save fifo
@@ -18,7 +19,7 @@ itRuns(
   ln -s disk/linked.db link
   frontdesk snapshot save link
   [[ -L link && -p fifo && ! -e - ]]
-  for file in piped.db stdout.db fifo.db disk/linked.db; do frontdesk snapshot status $file; done
+  for file in piped.db stdout.db raw.db fifo.db disk/linked.db; do frontdesk snapshot status $file; done
   to_closed_pipe() { frontdesk snapshot save - | true; return \${PIPESTATUS[0]}; }
   fails_with '' to_closed_pipe
   fails_with 'not written to a terminal' frontdesk snapshot save /dev/ptmx`,
@@ -29,7 +30,7 @@ itRuns(
   `
   umask 022
   mkdir repository; cd repository; git init --quiet
-  start_server --audit-log-path=audit.log
+  start_server --audit-log-path=audit.log --console
   cp audit.log audit-2026-11-22T10-15-00.250.log.gz
   frontdesk create secret generic a --from-literal=a=b -o yaml > created
   frontdesk snapshot key >> key
@@ -38,12 +39,18 @@ itRuns(
   frontdesk kubeconfig > admin
   frontdesk get secret a -o jsonpath={.data.a} > value
   frontdesk get --raw /api/v1/secrets > raw
+  revision=$(frontdesk get secret a -o jsonpath={.metadata.resourceVersion})
+  frontdesk get --raw /at/$revision/api/v1/secrets > past
+  frontdesk get --raw /debug/console-link > link
   frontdesk inspect secret a > stored
   frontdesk blame secret/a > blamed
   frontdesk get secrets > table
   frontdesk get namespaces -o yaml > namespaces
   [[ $(find . -maxdepth 1 -type f -perm /077 | sort | xargs) == './namespaces ./table' ]]
-  [[ $(git ls-files --others --exclude-standard | xargs) == 'namespaces table' ]]`,
+  [[ $(git ls-files --others --exclude-standard | xargs) == 'namespaces table' ]]
+  git add table
+  frontdesk create secret generic b --from-literal=a=b
+  [[ $(frontdesk label secret a b c=d -o yaml 2>&1 > table | grep -c 'git tracks it') == 1 ]]`,
 );
 
 itRuns(

@@ -10,7 +10,7 @@ import {
   parseAuditPolicy,
 } from '../../../apiserver/http/audit/policy.js';
 import { literalName } from '../../../runtime/files/git-ignore.js';
-import { excludeFromGit, protectDescriptor } from '../../../runtime/files/protect-secret.js';
+import { excludeFromGit, protectStdout } from '../../../runtime/files/protect-secret.js';
 import { sleep, systemClock } from '../../../runtime/time/clock.js';
 import type { ServerContext } from '../server-context.js';
 import { readFlagFile, flagFileError } from '../flag-files.js';
@@ -62,7 +62,7 @@ export async function openAuditLog(
 
 /** The log can hold stored objects. A new file is private, and an existing one keeps its mode. */
 function protectLog(path: string): void {
-  if (path === '-') protectDescriptor(process.stdout.fd);
+  if (path === '-') protectStdout();
   else if (statSync(path).isFile()) {
     const { name, ext } = parse(path);
     const rotatedFiles = `${literalName(name)}-????-??-??T*${literalName(ext)}*`;
