@@ -37,7 +37,10 @@ function findKuberc(): string | undefined {
 
 async function readPreference(path: string): Promise<JsonObject> {
   const documents = readDocuments(await readFile(path)).map(({ value }) => value);
-  return documents.filter(isJsonObject).find(({ kind }) => kind === 'Preference') ?? {};
+  if (documents.every((document) => document === null)) return {};
+  const preference = documents.filter(isJsonObject).find(({ kind }) => kind === 'Preference');
+  if (preference === undefined) throw new Error('the file needs "kind: Preference"');
+  return preference;
 }
 
 function applyPreference(preference: JsonObject, command: string): string {

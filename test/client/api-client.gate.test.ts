@@ -333,6 +333,7 @@ describe('an exec plugin', () => {
   it.each([
     [{ credentialPluginPolicy: 'DenyAll' }, 'credentialPluginPolicy is DenyAll'],
     [{ credentialPluginPolicy: 'denyall' }, 'must be AllowAll, DenyAll or Allowlist'],
+    [{ kind: 'Preferences', credentialPluginPolicy: 'DenyAll' }, 'needs "kind: Preference"'],
     [{ credentialPluginAllowlist: [] }, 'needs credentialPluginPolicy: Allowlist'],
     [{ credentialPluginPolicy: 'Allowlist' }, `add "command: ${process.execPath}"`],
     [allow({}, { command: 'sh' }, { command: '/other/node' }), 'to credentialPluginAllowlist'],
