@@ -8,8 +8,8 @@ import { reportOfRefusal } from '../report/build-report.js';
 import { runCase } from './run-case.js';
 import type { CaseRequest, CaseResult } from './worker-pool.js';
 
-// Users cannot act on the deprecation warnings of dependencies.
 ignoreDebugSignal();
+// Users cannot act on the deprecation warnings of dependencies.
 process.noDeprecation = true;
 
 const stopping = new AbortController();

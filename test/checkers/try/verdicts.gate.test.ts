@@ -251,7 +251,7 @@ describe('a rollout whose old Pods are on all Nodes', () => {
   ])('fails even with --fail-on-warning=false if %s', async (_, spec, image) => {
     const { code, stdout } = await roll(spec, image, '--fail-on-warning=false');
     expect(stdout).toMatch(/^Failed in upgrade/m);
-    expect(stdout).not.toContain('spare Node');
+    expect(stdout).not.toMatch(/spare Node|\.; let an old Pod/);
     expect(code).toBe(1);
   });
 });

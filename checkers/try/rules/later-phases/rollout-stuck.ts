@@ -159,7 +159,9 @@ function* checkRollouts({
         advice: '; use the strategy Recreate, or for one replica maxSurge: 0 and maxUnavailable: 1',
       };
     } else if (isStuck && workloadReadiness !== undefined) {
-      const message = `the rollout cannot finish: ${describeReadiness(workloadReadiness)}`;
+      // The scheduler's message ends with a period, and the advice continues the sentence.
+      const reason = describeReadiness(workloadReadiness).replace(/\.$/, '');
+      const message = `the rollout cannot finish: ${reason}`;
       const hasPlace = podsOf(workload, snapshot).every(isScheduled);
       const advice = hasPlace ? '' : '; let an old Pod go first, with maxUnavailable: 1';
       yield { object, severity, message, advice };
