@@ -80,7 +80,7 @@ export class TokenCredentials {
   async describeOtherCa(): Promise<string | undefined> {
     const ca = await this.#readOwnCa().catch(() => undefined);
     if (ca === undefined || hashCa(ca.certificate) === this.#token.caHash) return undefined;
-    return `${this.#pkiDir} has another CA than the token's cluster, and must be moved aside to join that cluster`;
+    return `${this.#pkiDir} has another CA than the token's cluster. To join that cluster, move the whole data directory aside`;
   }
 
   async requestCa(): Promise<KeyPair> {

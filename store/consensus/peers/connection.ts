@@ -194,7 +194,7 @@ function describeSocketError(error: NodeJS.ErrnoException, tls: PeerTls | undefi
   if (tls?.otherCaAdvice !== undefined && otherCaCodes.test(error.code ?? ''))
     return `its certificate is from another CA. ${tls.otherCaAdvice}`;
   if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER')
-    return 'it does not use TLS. Until all members do, each needs both an http and an https peer URL';
+    return 'it does not use TLS. Start it with https:// in its peer URLs';
   const reason = /SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1];
   if (reason !== undefined) return `TLS handshake failed: ${reason}`;
   // The error for a host name with several addresses has only a code.

@@ -5,10 +5,11 @@ import type { ForeignCaller } from '../../consensus/transport.js';
 import type { MemberInfo } from '../../member-api.js';
 import type { StartFlags, StoredMember } from './start-inputs.js';
 
-const pathOf = ({ dataDir = '.' }: StartFlags): string => shellQuote(dataDir.replace(/\/$/, ''));
-
-/** A relative path would not show that the working directory is wrong. */
-const fullPathOf = ({ dataDir = '.' }: StartFlags): string => shellQuote(resolve(dataDir));
+/**
+ * The server's working directory may be the mistake. A relative path would not show that, and in
+ * the operator's shell, a command with that path could move another directory.
+ */
+const pathOf = ({ dataDir = '.' }: StartFlags): string => shellQuote(resolve(dataDir));
 
 const describeCaller = ({ urls }: ForeignCaller): string =>
   `${urls.length > 0 ? `the member at ${urls.join()}` : 'another member'} expects a member of its cluster at this peer URL`;
@@ -70,7 +71,7 @@ export const refusals = {
 
   expectedWithData: (flags: StartFlags, caller: ForeignCaller): string =>
     `this server has no data, but ${describeCaller(caller)}. ` +
-    `If this server is that member, check --data-dir, which is ${fullPathOf(flags)}. ` +
+    `If this server is that member, check --data-dir, which is ${pathOf(flags)}. ` +
     'If its data is lost, start it with --join and a new token from "frontdesk member token". ' +
     'To start a new cluster here, first run "frontdesk member remove" in that cluster, or stop its members',
 
@@ -80,8 +81,8 @@ export const refusals = {
     caller: ForeignCaller,
   ): string =>
     `this server is a cluster of its own, but ${describeCaller(caller)}. ` +
-    `If this server is that member, check --data-dir, which is ${fullPathOf(flags)}. ` +
-    `The writes that this server has accepted are only in that directory: "frontdesk open ${fullPathOf(flags)}" serves them. ` +
+    `If this server is that member, check --data-dir, which is ${pathOf(flags)}. ` +
+    `The writes that this server has accepted are only in that directory: "frontdesk open ${pathOf(flags)}" serves them. ` +
     chooseCluster(flags, disk, 'or choose other --listen-peer-urls'),
 
   originalIsRunning: (flags: StartFlags, { self, runsAt }: StoredMember): string =>

@@ -1,4 +1,5 @@
 // Checks decideStart on the whole product of its inputs, and then the text of each refusal.
+import { resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { decideOnCaller, decideStart } from '../../../../store/member/start/decide-start.js';
 import { diskCases, flagCases, targetCases, urlOf } from './start-cases.js';
@@ -143,10 +144,11 @@ describe('decideStart', () => {
     expect(reason).toContain(advice);
   });
 
-  it('quotes the data directory in a command', () => {
+  it('gives the absolute, quoted path of the data directory in a command', () => {
     const flags = { ...flagCases.usual, dataDir: 'my data/' };
     const { reason } = decideStart(flags, diskCases.restored, targetCases.clone);
-    expect(reason).toContain(`mv 'my data'/member 'my data'/member.$(date +%s)`);
+    const path = `'${resolve('my data')}'/member`;
+    expect(reason).toContain(`mv ${path} ${path}.$(date +%s)`);
   });
 });
 
