@@ -94,7 +94,7 @@ export async function run(
     server.removed.then(() => {
       logLine(removedMessage);
     }),
-    server.failed.catch(exitAfterStoreFailure),
+    server.failed.catch((error: unknown) => exitAfterStoreFailure(server, error)),
   ]);
   await server.drain();
   // A forced exit would lose the data that is being saved. A second signal still forces one.
@@ -180,10 +180,12 @@ async function startSpanExport(
   return exportSpans({ recorderSource, config, random: Math.random, onExportError: onFailure });
 }
 
-function exitAfterStoreFailure(error: unknown): never {
+async function exitAfterStoreFailure(server: RunningServer, error: unknown): Promise<never> {
   if (!(error instanceof BootstrapError)) exitWithError('the store failed', {}, error);
   // A refusal looks the same as at the start, so that its command can be pasted.
   process.stderr.write(`frontdesk: ${error.message}\n`);
+  // The database must get the newest writes, because `frontdesk open` does not read the WAL.
+  await stopWithTimeout(() => server.close());
   process.exit(1);
 }
 

@@ -28,6 +28,8 @@ it('an empty first member stops for its peers, whenever they call, and can then 
   expect(a.output).toContain(refusal);
   expect(a.output).toContain(`only in that directory: "frontdesk open ${a.dataDir}"`);
   expect(b.output).toContain('has probably lost its data');
+  // Only a clean stop removes the lock, and leaves every acknowledged write in the database.
+  expect(fs.readdirSync(a.dataDir).filter((name) => name.startsWith('lock-'))).toEqual([]);
 
   // A supervisor restarts it while its peers are down again.
   await b.stop();
