@@ -6,6 +6,8 @@ const beginMark = '-----BEGIN ';
 const beginLine = /(?:^|\n)\ufeff?-----BEGIN [^\r\n-]+-----[ \t\r]*\n/;
 const encryptedKeyHeader = /^(?:-----BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED)/m;
 
+export const isEncryptedKey = (text: string): boolean => encryptedKeyHeader.test(text);
+
 /** Returns what has happened to a text in which no PEM block starts, or undefined if one does. */
 export function findPemLayoutError(text: string): string | undefined {
   if (beginLine.test(text)) return undefined;
@@ -19,7 +21,7 @@ export function findPemLayoutError(text: string): string | undefined {
 
 /** @throws Error that names the cause, and quotes nothing from the text. */
 export function parsePrivateKey(text: string): KeyObject {
-  if (encryptedKeyHeader.test(text))
+  if (isEncryptedKey(text))
     throw new Error('the private key is encrypted with a passphrase; decrypt it with openssl pkey');
   try {
     return createPrivateKey(text);

@@ -20,7 +20,7 @@ import { decodeText } from '../apimachinery/text-encoding.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
-import { parsePrivateKey } from './pem-file.js';
+import { isEncryptedKey } from './pem-file.js';
 import { isIpSan } from './serving-sans.js';
 import { loadOnDemand } from '../../runtime/process/file-descriptors.js';
 import { syncPath } from '../../runtime/files/sync-path.js';
@@ -149,10 +149,22 @@ export async function openCa(
   }
   // The key is kept even if its certificate is missing.
   const key = directory && (await readFileIfExists(join(directory, `${fileName}.key`)));
+  if (directory !== undefined && key === undefined)
+    await rejectSuppliedCaWithoutKey(join(directory, fileName), commonName);
   const period = extendValidity(stored, validity(nowMs, caValidityDays));
   const ca = (await loadCertificates()).createCa(commonName, period, key);
   await saveNamedPair(options, fileName, ca);
   return ca;
+}
+
+/** Deleting the key replaces a generated CA, but the key of a supplied one may only be misnamed. */
+async function rejectSuppliedCaWithoutKey(basePath: string, commonName: string): Promise<void> {
+  const certificate = await readFileIfExists(`${basePath}.crt`);
+  if (certificate === undefined || certificatesIn(certificate).length === 0) return;
+  if (isGeneratedCa({ certificate }, commonName)) return;
+  throw new Error(
+    `${basePath}.crt is a supplied CA, but ${basePath}.key does not exist. Put its key there, or move the certificate away to have a CA generated`,
+  );
 }
 
 const certificatesIn = (pem: string): readonly string[] =>
@@ -194,7 +206,10 @@ export async function saveReceivedCa(directory: string, ca: KeyPair): Promise<vo
 }
 
 /** A CA that the operator has supplied is never changed, and never sent to another member. */
-export function isGeneratedCa({ certificate }: KeyPair, commonName: string): boolean {
+export function isGeneratedCa(
+  { certificate }: Pick<KeyPair, 'certificate'>,
+  commonName: string,
+): boolean {
   const parsed = new X509Certificate(certificate);
   const { subject, issuer } = parsed;
   return subject === `CN=${commonName}` && issuer === subject && !hasAuthorityKeyId(parsed);
@@ -292,6 +307,8 @@ export async function readPair(
     readFileIfExists(keyPath),
   ]);
   if (key === undefined) return undefined;
+  if (isEncryptedKey(key))
+    throw new Error(`${keyPath} is encrypted with a passphrase; decrypt it with openssl pkey`);
   try {
     checkPrivateKey(key);
   } catch (cause) {
@@ -316,7 +333,7 @@ export async function readPair(
 
 /** Throws if the key is damaged. It may still parse, with public and private parts that differ. */
 export function checkPrivateKey(pem: string): void {
-  const key = parsePrivateKey(pem);
+  const key = createPrivateKey(pem);
   const data = Buffer.from('test');
   if (!verify(null, data, key, sign(null, data, key))) throw new Error('the key cannot sign');
 }

@@ -1,6 +1,6 @@
 // Random access to a file or an in-memory buffer.
 import fs from 'node:fs';
-import { BackupDamagedError } from './errors.js';
+import { BackupDamagedError, BackupRejectedError } from './errors.js';
 
 export interface ByteSource {
   /** Used in error messages. */
@@ -19,7 +19,9 @@ export function openFile(path: string, file = fs.openSync(path, 'r')): ByteSourc
   const stat = fs.fstatSync(file);
   if (!stat.isFile()) {
     fs.closeSync(file);
-    throw new BackupDamagedError(path, 'it is not a file');
+    throw new BackupRejectedError(
+      `${path} is not a regular file. If it is a pipe, save its content to a file first`,
+    );
   }
   const { size: sizeBytes } = stat;
   return {

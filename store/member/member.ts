@@ -2,6 +2,7 @@
 // with the leader's duties. Create one with openMember(). See docs/internals/architecture.md for its
 // durability guarantees.
 import assert from 'node:assert/strict';
+import { shellQuote } from '../../runtime/shell/shell-quote.js';
 import { listsMember } from '../backup/lists-member.js';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { SnapshotScheduler } from '../backup/schedule.js';
@@ -315,7 +316,7 @@ export class Member implements MemberApi {
       listsThisMember: (path) => listsMember(path, replica.identity.memberId),
       onDataLost: (path) =>
         options.onNotice?.('the store starts empty beside snapshots with data', {
-          advice: `The newest may be another server's. If it is this server's, stop the server and run frontdesk recover --from=${path}`,
+          advice: `The newest may be another server's. If it is this server's, stop the server and run frontdesk recover --data-dir=${shellQuote(options.dataDir ?? 'DIR')} --from=${shellQuote(path)}`,
         }),
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),
     });

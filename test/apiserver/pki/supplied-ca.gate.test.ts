@@ -191,6 +191,17 @@ describeNeeding('openssl', hasOpenssl)('a supplied CA', () => {
     expect(pki.authority).toBe(read('ca.crt'));
   });
 
+  it('is not replaced if its key is encrypted or misnamed', async () => {
+    useFiles({});
+    createCertificate('ca', curve('P-256'));
+    supply('ca');
+    openssl('pkey', '-in=ca.key', '-aes256', '-passout=pass:made-up', '-out=data/pki/ca.key');
+    await expect(open()).rejects.toThrow('ca.key is encrypted with a passphrase');
+    fs.renameSync('data/pki/ca.key', 'data/pki/ca-key.pem');
+    await expect(open()).rejects.toThrow('is a supplied CA, but data/pki/ca.key does not exist');
+    expect(fs.readdirSync('data/pki')).toEqual(['ca-key.pem', 'ca.crt']);
+  });
+
   it('is refused if its file starts with the root', async () => {
     useFiles({});
     createCertificate('root', curve('P-256'));

@@ -57,7 +57,9 @@ it("a member's schedule continues from its own last snapshot, but not from anoth
   const notices = [];
   const onNotice = (_message, { advice }) => notices.push(advice);
   expect(lastRevisionOf(await nodes.start('b', { ...options, onNotice }))).toBe(none);
-  expect(notices).toContainEqual(expect.stringMatching(/recover --from=.*snapshot-.*\.db$/));
+  expect(notices).toContainEqual(
+    expect.stringMatching(/recover --data-dir=\S+b --from=.*snapshot-.*\.db$/),
+  );
 });
 
 it("members that share a directory delete only their own files, and none of 0.12.0's", async () => {
