@@ -104,6 +104,7 @@ function isHeaderRow(fields: readonly string[]): boolean {
     field.toLowerCase().replaceAll(/[\s_<>-]/g, ''),
   );
   if (/\d/.test(uid)) return false;
+  if (userHeading.test(token) && tokenHeading.test(name)) return true;
   return tokenHeading.test(token) && (userHeading.test(name) || groups === 'groups');
 }
 

@@ -33,6 +33,7 @@ describe('a token file', () => {
     '"Bearer Token","User name","UID","Groups"',
     'TOKEN, USER_NAME, ID',
     '<token>,<user>,<uid>',
+    'user,token,uid',
     'password,email,id,groups',
   ])('is rejected with the header row %s, also below a comment', (header) => {
     expect(() => parseTokenFile(`# staff\n${header}\na,anna,1\n`)).toThrow(
