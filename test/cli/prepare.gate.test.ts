@@ -59,7 +59,7 @@ const npmCalls = async () => (await readFile(join(clone, 'npm-calls'), 'utf8')).
 
 beforeEach(async () => {
   clone = await mkdtemp(join(tmpdir(), 'frontdesk-clone-'));
-  for (const path of ['package.json', 'scripts'])
+  for (const path of ['package.json', 'scripts', 'runtime/process/hide-secret-arguments.ts'])
     await cp(join(root, path), join(clone, path), { recursive: true });
   await write('package-lock.json', lockfile(locked));
   await setInstalled(['ws', 'esbuild', 'typescript']);

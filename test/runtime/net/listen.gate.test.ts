@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -89,13 +90,13 @@ describe('listener', () => {
 
   it('serves Unix sockets and replaces a stale socket file', async () => {
     const [plain, secure] = [join(dir, 'a:1'), join(dir, 'b:1')];
-    const killed = createNetServer();
-    await new Promise<void>((resolve) => killed.listen(plain, resolve));
+    const script = `net.createServer().listen(process.argv[1], () => process.kill(process.pid, 9))`;
+    spawnSync(process.execPath, ['-e', script, plain]);
+    expect(existsSync(plain)).toBe(true);
     const urls = await listen([`unix://${plain}`, `unixs://${secure}`]);
     expect(await Promise.all(urls.map((url) => get(url)))).toEqual(['served', 'served']);
     await listening?.stop();
     expect([plain, secure].map((path) => existsSync(path))).toEqual([false, false]);
-    killed.close();
   });
 
   it('rejects invalid listen URLs and leaves nothing open', async () => {

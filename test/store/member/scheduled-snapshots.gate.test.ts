@@ -89,12 +89,9 @@ it("members that share a directory delete only their own files, and none of 0.12
   };
   await saveNext(members[0]);
   const revisions = [await saveNext(members[0]), await saveNext(members[1])];
-  expect(
-    readdirSync(directory)
-      .filter((name) => name !== '.gitignore')
-      .sort(),
-  ).toEqual([
-    ...foreign.sort(),
-    ...revisions.map((revision) => expect.stringContaining(`-r${revision}.db`)),
-  ]);
+  const names = readdirSync(directory).filter((name) => name !== '.gitignore');
+  expect(names).toEqual(expect.arrayContaining(foreign));
+  // Both files can have the same time, so their names have no fixed order.
+  const own = names.filter((name) => !foreign.includes(name));
+  expect(own.map((name) => Number(/-r(\d+)\.db$/.exec(name)?.[1])).sort()).toEqual(revisions);
 });
