@@ -54,7 +54,7 @@ export const keywords: Record<string, string> = {
   'run-a-server.html#certificate-renewal': 'rotate expired expiry validity',
   'run-a-server.html#controllers': 'disable garbage collection owner reference cascade',
 
-  'test-in-any-language.html#the-request-log': 'find failed rejected denied request',
+  'test-in-any-language.html#the-request-log': 'find failed rejected denied',
   'test-in-go.html#test-in-go-with-envtest':
     'controller-runtime kubebuilder ginkgo setup-envtest timeout waiting for process',
   'test-in-javascript.html#isolate-tests': 'parallel cleanup',
