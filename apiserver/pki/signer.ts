@@ -1,5 +1,5 @@
-// What a CA contributes to each certificate that it issues: its name, its key identifier and the
-// signature. They come from the CA's own certificate and key, because an operator may supply those.
+// The name, key identifier and signature algorithm with which a CA issues certificates. They come
+// from its own certificate and key, because an operator may supply those.
 import {
   createHash,
   createPrivateKey,

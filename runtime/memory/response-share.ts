@@ -7,7 +7,7 @@
  */
 export const stallSeconds = 10;
 
-/** What a share needs to know about a ResponseHold. */
+/** The members of ResponseHold that a share uses. */
 interface Holder {
   readonly share: ResponseShare;
   readonly isCharged: boolean;

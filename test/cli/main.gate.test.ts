@@ -1,4 +1,4 @@
-// What the entry point does to its process, whichever command runs.
+// Tests the changes that the entry point makes to its process for every command.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
