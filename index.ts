@@ -30,5 +30,5 @@
  * @packageDocumentation
  */
 
-export * from './cluster/index.js';
-export * from './checkers/index.js';
+export * from './cluster/index.ts';
+export * from './checkers/index.ts';

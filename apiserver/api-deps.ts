@@ -1,10 +1,10 @@
 // Everything that one running API is made of, built by server/create-api.ts. The REST layer gets
 // only the RestDeps part, and so reaches objects only through their ResourceStorage.
-import type { KeyValueStore } from '../store/index.js';
-import type { RestDeps } from './rest/rest-deps.js';
-import type { WatchCacheManager } from './storage/cache/watch-cache-manager.js';
-import type { KeyLayout } from './storage/keys.js';
-import type { WebhookConverter } from './webhook-client/conversion-review.js';
+import type { KeyValueStore } from '../store/index.ts';
+import type { RestDeps } from './rest/rest-deps.ts';
+import type { WatchCacheManager } from './storage/cache/watch-cache-manager.ts';
+import type { KeyLayout } from './storage/keys.ts';
+import type { WebhookConverter } from './webhook-client/conversion-review.ts';
 
 export interface ApiDeps extends RestDeps {
   /** Its values are decrypted (see server/storage-backend/create-storage.ts). */

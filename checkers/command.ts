@@ -6,9 +6,9 @@ import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/process/programs.js';
-import { InputTooLargeError, maxInputBytes } from '../runtime/files/read-input.js';
-import { fallBackOnError } from './fall-back-on-error.js';
+import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/process/programs.ts';
+import { InputTooLargeError, maxInputBytes } from '../runtime/files/read-input.ts';
+import { fallBackOnError } from './fall-back-on-error.ts';
 
 export type CommandOutput =
   /** The command shares this process's terminal. */

@@ -1,5 +1,5 @@
 // Identifies a kind across its API versions.
-import type { KindRef } from '../apiserver/apimachinery/local-client-types.js';
+import type { KindRef } from '../apiserver/apimachinery/local-client-types.ts';
 
 /** A kind's name alone does not identify it: a custom resource may be named Service or Lease. */
 export interface GroupKind {

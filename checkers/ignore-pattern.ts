@@ -1,7 +1,7 @@
 // The syntax of --ignore, which `try` and `validate` share: a name, and after a colon an object or
 // a path. For example, `missing-secret:deploy/web-*`.
-import type { Resource } from '../apiserver/kinds/resource.js';
-import { escapeRegExp } from '../runtime/text/escape-regexp.js';
+import type { Resource } from '../apiserver/kinds/resource.ts';
+import { escapeRegExp } from '../runtime/text/escape-regexp.ts';
 
 interface NamedObject {
   readonly kind: string;

@@ -1,9 +1,9 @@
 // The checkers' part of the library. The code of a checker is loaded at its first call.
-import { asClusterError } from '../cluster/cluster-error.js';
-import type { TestControllerOptions, TestControllerReport } from './test-controller/model/types.js';
-import type { TryRepositoryOptions, TryRepositoryReport } from './try/cases/types.js';
-import type { TryOptions, TryReport } from './try/types.js';
-import type { ValidateOptions, ValidateReport } from './validate/types.js';
+import { asClusterError } from '../cluster/cluster-error.ts';
+import type { TestControllerOptions, TestControllerReport } from './test-controller/model/types.ts';
+import type { TryRepositoryOptions, TryRepositoryReport } from './try/cases/types.ts';
+import type { TryOptions, TryReport } from './try/types.ts';
+import type { ValidateOptions, ValidateReport } from './validate/types.ts';
 
 export type {
   CheckerReport,
@@ -13,11 +13,11 @@ export type {
   ObjectName,
   Severity,
   Source,
-} from './report.js';
-export type * from './test-controller/model/types.js';
-export type * from './try/cases/types.js';
-export type * from './try/types.js';
-export type * from './validate/types.js';
+} from './report.ts';
+export type * from './test-controller/model/types.ts';
+export type * from './try/cases/types.ts';
+export type * from './try/types.ts';
+export type * from './validate/types.ts';
 
 /**
  * Checks manifests with the API server's rules, without starting a server, as `frontdesk validate`
@@ -28,7 +28,7 @@ export type * from './validate/types.js';
  *   expect([...diagnostics, ...errors]).toEqual([]);
  */
 export async function validateManifests(options: ValidateOptions): Promise<ValidateReport> {
-  const { runValidate } = await import('./validate/run.js');
+  const { runValidate } = await import('./validate/run.ts');
   return runValidate(options, (option) => option).catch((error: unknown) => {
     throw asClusterError(error);
   });
@@ -43,7 +43,7 @@ export async function validateManifests(options: ValidateOptions): Promise<Valid
  *   expect([...findings, ...errors]).toEqual([]);
  */
 export async function tryInstall(options: TryOptions): Promise<TryReport> {
-  return (await import('./try/run.js')).tryInstall(options);
+  return (await import('./try/run.ts')).tryInstall(options);
 }
 
 /**
@@ -59,7 +59,7 @@ export async function tryInstall(options: TryOptions): Promise<TryReport> {
 export async function tryRepository(
   options: TryRepositoryOptions = {},
 ): Promise<TryRepositoryReport> {
-  return (await import('./try/cases/run-repository.js')).tryRepository(options);
+  return (await import('./try/cases/run-repository.ts')).tryRepository(options);
 }
 
 /**
@@ -77,5 +77,5 @@ export async function tryRepository(
 export async function testController(
   options: TestControllerOptions,
 ): Promise<TestControllerReport> {
-  return (await import('./test-controller/library.js')).testController(options);
+  return (await import('./test-controller/library.ts')).testController(options);
 }

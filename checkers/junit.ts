@@ -1,5 +1,5 @@
 // Formats results as JUnit XML, which CI systems display as test reports.
-import { printable, showInvisible } from '../runtime/text/sanitize.js';
+import { printable, showInvisible } from '../runtime/text/sanitize.ts';
 
 export interface JUnitCase {
   readonly name: string;

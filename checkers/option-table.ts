@@ -10,13 +10,13 @@
 // gives the library option `timeBudget` and the flag `--time-budget`. A library value is turned into
 // the text of its flag before it is parsed, so that `5000` and `--time-budget 5s` go through the
 // same parser. `--help` loads the table, so its file must not import the engine.
-import { errorMessage } from '../runtime/text/error-message.js';
-import { UsageError, type Flag, type FlagTable } from '../runtime/options/flag-parser.js';
+import { errorMessage } from '../runtime/text/error-message.ts';
+import { UsageError, type Flag, type FlagTable } from '../runtime/options/flag-parser.ts';
 import {
   checkOptionTypes,
   oneOfTypes,
   type OptionType,
-} from '../runtime/options/option-validation.js';
+} from '../runtime/options/option-validation.ts';
 
 export interface Option {
   /** The type that the library accepts. */

@@ -1,7 +1,7 @@
 // The mistakes that `try` and `validate` both find, but under different names. The --ignore of each
 // command also takes the other's name, which then accepts only that mistake. For example,
 // `validate --ignore image-not-matched` does not accept the `no-effect` of a patch.
-import type { DiagnosticCode } from '../client/diagnostics/codes.js';
+import type { DiagnosticCode } from '../client/diagnostics/codes.ts';
 
 interface SharedMistake {
   /** The name in `try`. */

@@ -7,7 +7,7 @@
 //
 // A check may take a match of the first three as evidence of a mistake, and report a finding instead
 // of a note. The last one is meant for the hint "did you mean".
-import { closestTo, editDistance } from '../runtime/text/suggest.js';
+import { closestTo, editDistance } from '../runtime/text/suggest.ts';
 
 const maxListedNames = 5;
 

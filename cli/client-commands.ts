@@ -1,22 +1,22 @@
 // The part of the command table that talks to a server. These commands use only their host, so the
 // playground runs them too.
-import type { ClientCommand } from './client/flags.js';
-import type { ClientHost } from './client/host.js';
-import type { writeFlags as writeFlagTables } from './client/write-flags.js';
-import type { Command } from './command.js';
-import { helpOf } from './help-of.js';
+import type { ClientCommand } from './client/flags.ts';
+import type { ClientHost } from './client/host.ts';
+import type { writeFlags as writeFlagTables } from './client/write-flags.ts';
+import type { Command } from './command.ts';
+import { helpOf } from './help-of.ts';
 
 export type RunClientCommand = (argv: readonly string[], host: ClientHost) => Promise<number>;
 
 const clientFlags =
   (command: ClientCommand): Command['flags'] =>
   async () =>
-    (await import('./client/flags.js')).flagsForCommand(command);
+    (await import('./client/flags.ts')).flagsForCommand(command);
 
 const writeFlags =
   (command: keyof typeof writeFlagTables): Command['flags'] =>
   async () =>
-    (await import('./client/write-flags.js')).writeFlags[command];
+    (await import('./client/write-flags.ts')).writeFlags[command];
 
 export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>> = {
   apply: {
@@ -25,7 +25,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'none',
     summary: 'Create or update objects from manifests.',
     help: helpOf('apply'),
-    load: async () => (await import('./commands/apply.js')).apply,
+    load: async () => (await import('./commands/apply.ts')).apply,
     flags: clientFlags('apply'),
   },
   get: {
@@ -34,7 +34,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Display objects, and watch them with -w.',
     help: helpOf('get'),
-    load: async () => (await import('./commands/get.js')).get,
+    load: async () => (await import('./commands/get.ts')).get,
     flags: clientFlags('get'),
   },
   delete: {
@@ -43,7 +43,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Delete objects by name, by selector or from manifests.',
     help: helpOf('delete'),
-    load: async () => (await import('./commands/delete.js')).deleteObjects,
+    load: async () => (await import('./commands/delete.ts')).deleteObjects,
     flags: clientFlags('delete'),
   },
   watch: {
@@ -52,7 +52,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Watch objects and print the type of each event.',
     help: helpOf('watch'),
-    load: async () => (await import('./commands/get.js')).watch,
+    load: async () => (await import('./commands/get.ts')).watch,
     flags: clientFlags('watch'),
   },
   create: {
@@ -61,7 +61,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'none',
     summary: 'Create an object from flags, or objects from manifests.',
     help: helpOf('create'),
-    load: async () => (await import('./commands/create.js')).create,
+    load: async () => (await import('./commands/create.ts')).create,
     flags: writeFlags('create'),
   },
   run: {
@@ -70,7 +70,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'none',
     summary: 'Create a Pod with one container.',
     help: helpOf('run'),
-    load: async () => (await import('./commands/create.js')).run,
+    load: async () => (await import('./commands/create.ts')).run,
     flags: writeFlags('run'),
   },
   label: {
@@ -79,7 +79,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Add, change or remove labels.',
     help: helpOf('label'),
-    load: async () => (await import('./commands/label.js')).label,
+    load: async () => (await import('./commands/label.ts')).label,
     flags: writeFlags('label'),
   },
   patch: {
@@ -88,7 +88,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Change some fields of an object.',
     help: helpOf('patch'),
-    load: async () => (await import('./commands/patch.js')).patch,
+    load: async () => (await import('./commands/patch.ts')).patch,
     flags: writeFlags('patch'),
   },
   replace: {
@@ -97,7 +97,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'none',
     summary: 'Replace objects with their manifests.',
     help: helpOf('replace'),
-    load: async () => (await import('./commands/replace.js')).replace,
+    load: async () => (await import('./commands/replace.ts')).replace,
     flags: writeFlags('replace'),
   },
   scale: {
@@ -106,7 +106,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Set the number of replicas of a workload.',
     help: helpOf('scale'),
-    load: async () => (await import('./commands/patch.js')).scale,
+    load: async () => (await import('./commands/patch.ts')).scale,
     flags: writeFlags('scale'),
   },
   annotate: {
@@ -115,7 +115,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Add, change or remove annotations.',
     help: helpOf('annotate'),
-    load: async () => (await import('./commands/label.js')).annotate,
+    load: async () => (await import('./commands/label.ts')).annotate,
     flags: writeFlags('annotate'),
   },
   expose: {
@@ -124,8 +124,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Create a Service for a Pod or a workload.',
     help: helpOf('expose'),
-    load: async () => (await import('./commands/expose.js')).expose,
-    flags: async () => (await import('./commands/expose.js')).exposeFlags,
+    load: async () => (await import('./commands/expose.ts')).expose,
+    flags: async () => (await import('./commands/expose.ts')).exposeFlags,
   },
   set: {
     group: 'As in kubectl',
@@ -133,9 +133,9 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'SUBCOMMAND TYPE NAME',
     summary: 'Change the images of a Pod or a workload.',
     help: helpOf('set'),
-    load: async () => (await import('./commands/set-image.js')).set,
-    flags: async () => (await import('./commands/set-image.js')).setFlags.image,
-    subcommands: async () => (await import('./commands/set-image.js')).setFlags,
+    load: async () => (await import('./commands/set-image.ts')).set,
+    flags: async () => (await import('./commands/set-image.ts')).setFlags.image,
+    subcommands: async () => (await import('./commands/set-image.ts')).setFlags,
   },
   edit: {
     group: 'As in kubectl',
@@ -143,8 +143,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Change an object in an editor.',
     help: helpOf('edit'),
-    load: async () => (await import('./commands/edit.js')).edit,
-    flags: async () => (await import('./commands/edit.js')).editFlags,
+    load: async () => (await import('./commands/edit.ts')).edit,
+    flags: async () => (await import('./commands/edit.ts')).editFlags,
   },
   rollout: {
     group: 'As in kubectl',
@@ -152,9 +152,9 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'SUBCOMMAND TYPE NAME',
     summary: 'Follow, list, undo or restart the rollouts of a workload.',
     help: helpOf('rollout'),
-    load: async () => (await import('./rollout/rollout.js')).rollout,
-    flags: async () => (await import('./rollout/rollout.js')).allRolloutFlags,
-    subcommands: async () => (await import('./rollout/rollout.js')).rolloutFlags,
+    load: async () => (await import('./rollout/rollout.ts')).rollout,
+    flags: async () => (await import('./rollout/rollout.ts')).allRolloutFlags,
+    subcommands: async () => (await import('./rollout/rollout.ts')).rolloutFlags,
   },
   wait: {
     group: 'As in kubectl',
@@ -162,8 +162,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Wait until objects meet a condition, exist or are gone.',
     help: helpOf('wait'),
-    load: async () => (await import('./commands/wait.js')).wait,
-    flags: async () => (await import('./commands/wait.js')).waitFlags,
+    load: async () => (await import('./commands/wait.ts')).wait,
+    flags: async () => (await import('./commands/wait.ts')).waitFlags,
   },
   diff: {
     group: 'As in kubectl',
@@ -171,8 +171,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'none',
     summary: 'Show what apply would change.',
     help: helpOf('diff'),
-    load: async () => (await import('./commands/diff.js')).diff,
-    flags: async () => (await import('./commands/diff.js')).diffFlags,
+    load: async () => (await import('./commands/diff.ts')).diff,
+    flags: async () => (await import('./commands/diff.ts')).diffFlags,
   },
   describe: {
     group: 'As in kubectl',
@@ -180,8 +180,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE NAME',
     summary: 'Show objects with what they own and their Events.',
     help: helpOf('describe'),
-    load: async () => (await import('./commands/describe.js')).describe,
-    flags: async () => (await import('./commands/describe.js')).describeFlags,
+    load: async () => (await import('./commands/describe.ts')).describe,
+    flags: async () => (await import('./commands/describe.ts')).describeFlags,
   },
   logs: {
     group: 'As in kubectl',
@@ -189,8 +189,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'POD',
     summary: 'Print the log of a container.',
     help: helpOf('logs'),
-    load: async () => (await import('./commands/logs.js')).logs,
-    flags: async () => (await import('./commands/logs.js')).logsFlags,
+    load: async () => (await import('./commands/logs.ts')).logs,
+    flags: async () => (await import('./commands/logs.ts')).logsFlags,
   },
   explain: {
     group: 'As in kubectl',
@@ -198,26 +198,26 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE',
     summary: 'Describe the fields of a resource.',
     help: helpOf('explain'),
-    load: async () => (await import('./commands/explain.js')).explain,
-    flags: async () => (await import('./commands/explain.js')).explainFlags,
+    load: async () => (await import('./commands/explain.ts')).explain,
+    flags: async () => (await import('./commands/explain.ts')).explainFlags,
   },
   'api-resources': {
     group: 'As in kubectl',
     usage: '[FLAGS]',
     summary: 'List the resources that the server has.',
     help: helpOf('api-resources'),
-    load: async () => (await import('./commands/api-resources.js')).apiResources,
-    flags: async () => (await import('./commands/api-resources.js')).apiResourcesFlags,
+    load: async () => (await import('./commands/api-resources.ts')).apiResources,
+    flags: async () => (await import('./commands/api-resources.ts')).apiResourcesFlags,
   },
   config: {
     group: 'As in kubectl',
     usage: 'current-context',
     summary: "Print the name of the kubeconfig's current context.",
     help: helpOf('config'),
-    load: async () => (await import('./commands/current-cluster.js')).config,
+    load: async () => (await import('./commands/current-cluster.ts')).config,
     flags: async () =>
-      (await import('./commands/current-cluster.js')).configFlags['current-context'],
-    subcommands: async () => (await import('./commands/current-cluster.js')).configFlags,
+      (await import('./commands/current-cluster.ts')).configFlags['current-context'],
+    subcommands: async () => (await import('./commands/current-cluster.ts')).configFlags,
   },
   'cluster-info': {
     group: 'As in kubectl',
@@ -225,8 +225,8 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'none',
     summary: 'Print the addresses of the API server and the cluster Services.',
     help: helpOf('cluster-info'),
-    load: async () => (await import('./commands/current-cluster.js')).clusterInfo,
-    flags: async () => (await import('./commands/current-cluster.js')).clusterInfoFlags,
+    load: async () => (await import('./commands/current-cluster.ts')).clusterInfo,
+    flags: async () => (await import('./commands/current-cluster.ts')).clusterInfoFlags,
   },
   inspect: {
     group: 'Learn how state is stored',
@@ -234,7 +234,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'KEY',
     summary: "Show the store's keys and revisions, or stream changes with --watch.",
     help: helpOf('inspect'),
-    load: async () => (await import('./commands/inspect.js')).inspect,
+    load: async () => (await import('./commands/inspect.ts')).inspect,
     flags: clientFlags('inspect'),
   },
   at: {
@@ -242,7 +242,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     usage: 'REVISION|10m|14:30|now',
     summary: 'Point kubectl at a past revision: eval "$(frontdesk at 1234)".',
     help: helpOf('at'),
-    load: async () => (await import('./history/at.js')).at,
+    load: async () => (await import('./history/at.ts')).at,
     flags: clientFlags('at'),
   },
   log: {
@@ -251,7 +251,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE/NAME',
     summary: 'Show the history of an object: what changed, when, and by whom.',
     help: helpOf('log'),
-    load: async () => (await import('./history/log.js')).log,
+    load: async () => (await import('./history/log.ts')).log,
     flags: clientFlags('log'),
   },
   blame: {
@@ -260,7 +260,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     objectArguments: 'TYPE/NAME',
     summary: 'Show the revision, time and field manager that set each line of an object.',
     help: helpOf('blame'),
-    load: async () => (await import('./history/blame.js')).blame,
+    load: async () => (await import('./history/blame.ts')).blame,
     flags: clientFlags('blame'),
   },
 };

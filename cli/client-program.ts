@@ -1,13 +1,13 @@
 // The program for a command line that runs or completes one of the client commands.
 import * as jsYaml from 'js-yaml';
-import { useBundledJsYaml } from '../apiserver/apimachinery/yaml/yaml.js';
-import { clientCommands } from './client-commands.js';
-import { createLocalHost } from './client/local-host.js';
-import { splitCommand } from './command-name.js';
-import type { RunCommand } from './command.js';
-import { prepareClientProcess, runCommand } from './run-command.js';
+import { useBundledJsYaml } from '../apiserver/apimachinery/yaml/yaml.ts';
+import { clientCommands } from './client-commands.ts';
+import { createLocalHost } from './client/local-host.ts';
+import { splitCommand } from './command-name.ts';
+import type { RunCommand } from './command.ts';
+import { prepareClientProcess, runCommand } from './run-command.ts';
 
-export { startupComplete } from './process/startup-complete.js';
+export { startupComplete } from './process/startup-complete.ts';
 
 export function program(argv: readonly string[]): Promise<number> {
   const [name, args] = splitCommand(argv);
@@ -19,6 +19,6 @@ export function program(argv: readonly string[]): Promise<number> {
 async function loadCommand(name: string): Promise<RunCommand> {
   const run = await clientCommands[name]?.load();
   if (run !== undefined) return (args) => run(args, createLocalHost());
-  const { completion } = await import('./commands/completion.js');
+  const { completion } = await import('./commands/completion.ts');
   return (args) => completion(clientCommands, args);
 }

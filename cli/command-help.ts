@@ -1,7 +1,7 @@
 // The examples and details in the help of each command. `try` and `test-controller` have theirs in
 // their own directories. test/cli/command-help.full.test.ts runs every example.
-import { flagGroups } from '../cluster/flags/parser/help-groups.js';
-import type { CommandHelp } from './command.js';
+import { flagGroups } from '../cluster/flags/parser/help-groups.ts';
+import type { CommandHelp } from './command.ts';
 
 const learnDetails = `While it runs, these subcommands control it from a terminal with the KUBECONFIG that it printed.
 MEMBER is leader, follower or a name such as member-1.

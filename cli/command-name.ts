@@ -1,5 +1,5 @@
 // Determines which command a command line invokes.
-import { flagNameOf, includesFlag, kubectlFlags } from './kubectl-names.js';
+import { flagNameOf, includesFlag, kubectlFlags } from './kubectl-names.ts';
 
 const serverCommands: readonly (string | undefined)[] = [
   'serve',

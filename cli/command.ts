@@ -1,7 +1,7 @@
 // The description of one CLI command. It is separate from the command table, so that the commands
 // which the table loads can use it without an import cycle.
-import type { FlagGroup } from '../cluster/flags/parser/help-groups.js';
-import type { FlagTable } from '../runtime/options/flag-parser.js';
+import type { FlagGroup } from '../cluster/flags/parser/help-groups.ts';
+import type { FlagTable } from '../runtime/options/flag-parser.ts';
 
 export type RunCommand = (argv: readonly string[]) => Promise<number>;
 

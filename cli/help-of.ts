@@ -1,8 +1,8 @@
 // Loads a command's help only when it is shown.
-import type { commandHelp } from './command-help.js';
-import type { Command } from './command.js';
+import type { commandHelp } from './command-help.ts';
+import type { Command } from './command.ts';
 
 export const helpOf =
   (name: keyof typeof commandHelp): Command['help'] =>
   async () =>
-    (await import('./command-help.js')).commandHelp[name];
+    (await import('./command-help.ts')).commandHelp[name];

@@ -1,6 +1,6 @@
 // Definitions for etcd and kube-apiserver flags that frontdesk does not implement. Most are
 // ignored. Flags that affect security or discovery are rejected instead.
-import type { Flag } from '../runtime/options/flag-parser.js';
+import type { Flag } from '../runtime/options/flag-parser.ts';
 
 /** Defines an ignored flag. `value` is its placeholder in --help, or '' for a boolean flag. */
 export const ignoredFlag = (value: string, help = 'Accepted and not used.'): Flag<string> => ({

@@ -1,7 +1,7 @@
 // The program for a command line that runs `lsp`, whose code no other bundle has.
-import { splitCommand } from './command-name.js';
-import { lsp } from './lsp/lsp.js';
-import { prepareClientProcess, runCommand } from './run-command.js';
+import { splitCommand } from './command-name.ts';
+import { lsp } from './lsp/lsp.ts';
+import { prepareClientProcess, runCommand } from './run-command.ts';
 
 export function program(argv: readonly string[]): Promise<number> {
   prepareClientProcess();

@@ -1,9 +1,9 @@
 // Dispatches the command line and imports only the selected command.
-import { asksForHelp, ownArguments, splitCommand, isServerCommand } from './command-name.js';
-import { commands } from './command-table.js';
-import { exitOnFailedOutput, prepareClientProcess, runCommand } from './run-command.js';
+import { asksForHelp, ownArguments, splitCommand, isServerCommand } from './command-name.ts';
+import { commands } from './command-table.ts';
+import { exitOnFailedOutput, prepareClientProcess, runCommand } from './run-command.ts';
 
-export { startupComplete } from './process/startup-complete.js';
+export { startupComplete } from './process/startup-complete.ts';
 
 export async function program(argv: readonly string[]): Promise<number> {
   const [first = '', ...rest] = argv;
@@ -19,5 +19,5 @@ export async function program(argv: readonly string[]): Promise<number> {
 
 async function help(command: string | undefined, args: readonly string[] = []): Promise<number> {
   exitOnFailedOutput();
-  return (await import('./commands/help.js')).help(command, args);
+  return (await import('./commands/help.ts')).help(command, args);
 }

@@ -13,10 +13,10 @@ export async function runCommand(
     const run = await load();
     return await run(args);
   } catch (error) {
-    const { describeFailure } = await import('../client/describe-failure.js');
-    const { adviseKubectl } = await import('./client/kubectl-advice.js');
-    const { KubectlOnlyError } = await import('./client/kubectl-only-error.js');
-    const { defuseCommands } = await import('./output/github.js');
+    const { describeFailure } = await import('../client/describe-failure.ts');
+    const { adviseKubectl } = await import('./client/kubectl-advice.ts');
+    const { KubectlOnlyError } = await import('./client/kubectl-only-error.ts');
+    const { defuseCommands } = await import('./output/github.ts');
     const { line, code } = describeFailure(error);
     const advice =
       error instanceof KubectlOnlyError

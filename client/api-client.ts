@@ -1,16 +1,16 @@
 // A small API client. Its transport knows the server and the credentials.
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Status } from '../apiserver/apimachinery/api-error.js';
-import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
-import { isJsonObject } from '../apiserver/apimachinery/kube-object.js';
-import type { WatchEvent } from '../apiserver/apimachinery/local-client-types.js';
-import { readDocuments } from '../apiserver/apimachinery/manifest-reader.js';
+import type { Status } from '../apiserver/apimachinery/api-error.ts';
+import { parseTrustedJson } from '../apiserver/apimachinery/json/json.ts';
+import { isJsonObject } from '../apiserver/apimachinery/kube-object.ts';
+import type { WatchEvent } from '../apiserver/apimachinery/local-client-types.ts';
+import { readDocuments } from '../apiserver/apimachinery/manifest-reader.ts';
 import {
   ConnectionLostError,
   type ClientTransport,
   type HttpRequest,
   type HttpResponse,
-} from './transport/transport.js';
+} from './transport/transport.ts';
 
 export interface ApiResponse {
   readonly code: number;

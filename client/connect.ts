@@ -1,22 +1,22 @@
 // Creates the client of `frontdesk/client` from a kubeconfig or from a Pod's ServiceAccount.
-import type { LocalClient, UntypedObject } from '../apiserver/apimachinery/local-client-types.js';
-import { parseKubeconfig, resolveCurrentContext } from '../apiserver/kubeconfig/kubeconfig.js';
-import { ObjectClient } from '../apiserver/object-client/object-client.js';
-import { publicClient } from '../apiserver/object-client/public-client.js';
-import { UsageError } from '../runtime/options/flag-parser.js';
-import { aSignal, aString, checkOptionTypes } from '../runtime/options/option-validation.js';
-import { systemTimer } from '../runtime/time/timer.js';
-import { ApiClient, kubectlMaxRetries } from './api-client.js';
-import { HttpBackend } from './http-backend.js';
-import { isTestClusterDeclared, untilTestClusterIsDeclared } from './test-isolation.js';
-import { HttpTransport } from './transport/http-transport.js';
+import type { LocalClient, UntypedObject } from '../apiserver/apimachinery/local-client-types.ts';
+import { parseKubeconfig, resolveCurrentContext } from '../apiserver/kubeconfig/kubeconfig.ts';
+import { ObjectClient } from '../apiserver/object-client/object-client.ts';
+import { publicClient } from '../apiserver/object-client/public-client.ts';
+import { UsageError } from '../runtime/options/flag-parser.ts';
+import { aSignal, aString, checkOptionTypes } from '../runtime/options/option-validation.ts';
+import { systemTimer } from '../runtime/time/timer.ts';
+import { ApiClient, kubectlMaxRetries } from './api-client.ts';
+import { HttpBackend } from './http-backend.ts';
+import { isTestClusterDeclared, untilTestClusterIsDeclared } from './test-isolation.ts';
+import { HttpTransport } from './transport/http-transport.ts';
 import {
   listedKubeconfigs,
   readClientConfig,
   readInClusterConfig,
   type ClientConfig,
-} from './transport/kubeconfig-loader.js';
-import type { TypedClient } from './typed-client.js';
+} from './transport/kubeconfig-loader.ts';
+import type { TypedClient } from './typed-client.ts';
 
 /** A Kubernetes API client, as returned by {@link connect} and by `cluster.client()`. To
  * check typed kinds in a function, declare its parameter as a {@link TypedClient} instead. */

@@ -1,6 +1,6 @@
 // Turns an error into one line for the user, without a stack trace, and an exit code.
-import { listenAddressOf, type ListenError } from '../runtime/net/listen-error.js';
-import { UsageError } from '../runtime/options/flag-parser.js';
+import { listenAddressOf, type ListenError } from '../runtime/net/listen-error.ts';
+import { UsageError } from '../runtime/options/flag-parser.ts';
 
 export interface Failure {
   readonly line: string;

@@ -1,20 +1,20 @@
 // Sends the calls of `frontdesk/client` over HTTP, with the results and errors of the in-process
 // client.
 import { setMaxListeners } from 'node:events';
-import { ApiError, badRequest, errorFromStatus } from '../apiserver/apimachinery/api-error.js';
-import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
+import { ApiError, badRequest, errorFromStatus } from '../apiserver/apimachinery/api-error.ts';
+import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.ts';
 import type {
   ObjectList,
   Stored,
   WatchEvent,
-} from '../apiserver/apimachinery/local-client-types.js';
-import type { Call, ChangeSteps, ClientBackend } from '../apiserver/object-client/backend.js';
-import { checkScope, unknownKindError, type Target } from '../apiserver/object-client/target.js';
-import { UsageError } from '../runtime/options/flag-parser.js';
-import { parseWatchEvent, ServerError, type ApiClient, type ApiRequest } from './api-client.js';
-import { withJitter } from './jitter.js';
-import { itemsOf } from './list-items.js';
-import { resourcePath, RestMapper } from './rest-mapper.js';
+} from '../apiserver/apimachinery/local-client-types.ts';
+import type { Call, ChangeSteps, ClientBackend } from '../apiserver/object-client/backend.ts';
+import { checkScope, unknownKindError, type Target } from '../apiserver/object-client/target.ts';
+import { UsageError } from '../runtime/options/flag-parser.ts';
+import { parseWatchEvent, ServerError, type ApiClient, type ApiRequest } from './api-client.ts';
+import { withJitter } from './jitter.ts';
+import { itemsOf } from './list-items.ts';
+import { resourcePath, RestMapper } from './rest-mapper.ts';
 
 const httpMethods: Readonly<Record<Call['verb'], string>> = {
   get: 'GET',

@@ -12,13 +12,13 @@
  * @packageDocumentation
  */
 
-export { ApiError } from '../apiserver/apimachinery/api-error.js';
-export type { ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
-export type * from '../apiserver/apimachinery/local-client-types.js';
+export { ApiError } from '../apiserver/apimachinery/api-error.ts';
+export type { ObjectMeta } from '../apiserver/apimachinery/kube-object.ts';
+export type * from '../apiserver/apimachinery/local-client-types.ts';
 export type * from '../schemas/built-in-types.js';
-export { connect, type Client, type ConnectOptions } from './connect.js';
-export { setCondition, type ConditionUpdate } from './controller/conditions.js';
-export type { LeaderElectionOptions } from './controller/leader-election.js';
+export { connect, type Client, type ConnectOptions } from './connect.ts';
+export { setCondition, type ConditionUpdate } from './controller/conditions.ts';
+export type { LeaderElectionOptions } from './controller/leader-election.ts';
 export {
   generationChanged,
   type Cache,
@@ -32,14 +32,14 @@ export {
   type RunControllerOptions,
   type RunControllersOptions,
   type WatchedKind,
-} from './controller/options.js';
-export { defineController, runController, runControllers } from './controller/run-controllers.js';
-export { keyOf } from '../apiserver/apimachinery/object-key.js';
-export { defineKind, kinds } from './kinds.js';
+} from './controller/options.ts';
+export { defineController, runController, runControllers } from './controller/run-controllers.ts';
+export { keyOf } from '../apiserver/apimachinery/object-key.ts';
+export { defineKind, kinds } from './kinds.ts';
 export {
   startInformer,
   type Informer,
   type InformerEvent,
   type InformerOptions,
-} from './list-watch/informer.js';
-export type { Kind, Typed, TypedClient } from './typed-client.js';
+} from './list-watch/informer.ts';
+export type { Kind, Typed, TypedClient } from './typed-client.ts';

@@ -1,6 +1,6 @@
 // The typed kinds of `frontdesk/client`.
-import { assertKindRef } from '../apiserver/object-client/target.js';
-import { aString, checkOptionTypes } from '../runtime/options/option-validation.js';
+import { assertKindRef } from '../apiserver/object-client/target.ts';
+import { aString, checkOptionTypes } from '../runtime/options/option-validation.ts';
 import type {
   AdmissionregistrationV1,
   ApiextensionsV1,
@@ -25,7 +25,7 @@ import type {
   StorageV1,
   StoragemigrationV1,
 } from '../schemas/built-in-types.js';
-import type { Kind } from './typed-client.js';
+import type { Kind } from './typed-client.ts';
 
 /**
  * Returns a kind whose objects have the type `T`. `T` need not declare apiVersion, kind or metadata.

@@ -1,8 +1,8 @@
 // The requests that the client commands send for one object.
-import { ServerError, type ApiClient } from './api-client.js';
-import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
-import type { Json, KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { patchMediaTypes } from '../apiserver/apimachinery/patch-media-types.js';
+import { ServerError, type ApiClient } from './api-client.ts';
+import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.ts';
+import type { Json, KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import { patchMediaTypes } from '../apiserver/apimachinery/patch-media-types.ts';
 
 export interface WriteOptions {
   readonly fieldManager: string;

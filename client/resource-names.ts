@@ -1,6 +1,6 @@
 // Decides which resource a word on a command line means. The order of the rules is kubectl's: see
 // `mappingFor` in cli-runtime, and `expandResourceShortcut` in client-go's restmapper package.
-import { parseApiVersion } from '../apiserver/apimachinery/kube-object.js';
+import { parseApiVersion } from '../apiserver/apimachinery/kube-object.ts';
 
 export interface ServedResource {
   readonly groupVersion: string;

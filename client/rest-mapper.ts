@@ -1,11 +1,11 @@
 // Maps resource names and kinds to API resources through discovery, and builds their URL paths.
-import { ServerError, type ApiClient } from './api-client.js';
-import { findResource, hasFullName, type ServedResource } from './resource-names.js';
-import { SharedTask } from './shared-task.js';
-import { deduplicate } from '../runtime/collections/deduplicate.js';
-import { UsageError } from '../runtime/options/flag-parser.js';
-import { didYouMean } from '../runtime/text/suggest.js';
-import { parseApiVersion } from '../apiserver/apimachinery/kube-object.js';
+import { ServerError, type ApiClient } from './api-client.ts';
+import { findResource, hasFullName, type ServedResource } from './resource-names.ts';
+import { SharedTask } from './shared-task.ts';
+import { deduplicate } from '../runtime/collections/deduplicate.ts';
+import { UsageError } from '../runtime/options/flag-parser.ts';
+import { didYouMean } from '../runtime/text/suggest.ts';
+import { parseApiVersion } from '../apiserver/apimachinery/kube-object.ts';
 
 export type { ServedResource };
 

@@ -1,5 +1,5 @@
 // Lets concurrent callers share one run of a task, such as a dial or an exec plugin.
-import type { Timer } from '../runtime/time/timer.js';
+import type { Timer } from '../runtime/time/timer.ts';
 
 interface Run<T> {
   readonly result: Promise<T>;

@@ -1,7 +1,7 @@
 // Keeps a client that found its cluster in the environment away from that cluster once a test has
 // declared its own. A module that calls `connect()` while it is imported creates such a client.
-import { UsageError } from '../runtime/options/flag-parser.js';
-import type { ClientTransport } from './transport/transport.js';
+import { UsageError } from '../runtime/options/flag-parser.ts';
+import type { ClientTransport } from './transport/transport.ts';
 
 /**
  * `testCluster` sets this variable along with KUBECONFIG. Unlike a module's state, it is shared by

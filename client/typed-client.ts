@@ -1,6 +1,6 @@
 // The types that let a kind carry the type of its objects through the client. They are opt-in: a
 // plain `{ apiVersion, kind }` gets the signatures of LocalClient.
-import type { ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
+import type { ObjectMeta } from '../apiserver/apimachinery/kube-object.ts';
 import type {
   ApplyOptions,
   ChangeOptions,
@@ -20,7 +20,7 @@ import type {
   WatchEvent,
   WatchOptions,
   WriteOptions,
-} from '../apiserver/apimachinery/local-client-types.js';
+} from '../apiserver/apimachinery/local-client-types.ts';
 import type { MetaV1, TypeHint } from '../schemas/built-in-types.js';
 
 declare const kindType: unique symbol;

@@ -1,9 +1,9 @@
 // Translates startup errors for library users, replacing flag names such as `--tls-cert-file` with
 // option names such as `tlsCertFile`.
-import { isListenError, listenAddressOf, type ListenError } from '../runtime/net/listen-error.js';
-import { DataDirError, EtcdUnreachableError } from '../store/index.js';
-import { UsageError } from '../runtime/options/flag-parser.js';
-import { replaceFlagsWithOptions } from './flags/library-options.js';
+import { isListenError, listenAddressOf, type ListenError } from '../runtime/net/listen-error.ts';
+import { DataDirError, EtcdUnreachableError } from '../store/index.ts';
+import { UsageError } from '../runtime/options/flag-parser.ts';
+import { replaceFlagsWithOptions } from './flags/library-options.ts';
 
 /**
  * Thrown when a cluster cannot be started or is used incorrectly.

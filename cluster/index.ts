@@ -6,37 +6,37 @@ import { setImmediate } from 'node:timers';
 import {
   groupsOrDefault,
   withImpliedGroups,
-} from '../apiserver/auth/authentication/implied-groups.js';
-import { asClusterError, ClusterError } from './cluster-error.js';
-import { formatClusterEvent } from './server/raft-event-messages.js';
-import { KubeconfigFile } from './server/certs/kubeconfig-file.js';
-import { createLogger, type LogLine } from './server/logger.js';
-import { printWarning } from './server/print-warning.js';
-import type { ManifestSource } from './server/initial-objects/manifests.js';
-import { admin } from './server/serving/test-controls.js';
-import { debuggingConsole } from './server/serving/console.js';
-import { keepProcessAlive } from '../runtime/process/keep-process-alive.js';
-import { startServer, type RunningServer } from './server/server.js';
-import { configFromOptions, type FlagOptions } from './flags/library-options.js';
-import { releaseFromEnvironment } from './flags/runtime-config.js';
-import { bindMethods } from '../apiserver/apimachinery/bind-methods.js';
-import { publicClient } from '../apiserver/object-client/public-client.js';
-import { deduplicate } from '../runtime/collections/deduplicate.js';
+} from '../apiserver/auth/authentication/implied-groups.ts';
+import { asClusterError, ClusterError } from './cluster-error.ts';
+import { formatClusterEvent } from './server/raft-event-messages.ts';
+import { KubeconfigFile } from './server/certs/kubeconfig-file.ts';
+import { createLogger, type LogLine } from './server/logger.ts';
+import { printWarning } from './server/print-warning.ts';
+import type { ManifestSource } from './server/initial-objects/manifests.ts';
+import { admin } from './server/serving/test-controls.ts';
+import { debuggingConsole } from './server/serving/console.ts';
+import { keepProcessAlive } from '../runtime/process/keep-process-alive.ts';
+import { startServer, type RunningServer } from './server/server.ts';
+import { configFromOptions, type FlagOptions } from './flags/library-options.ts';
+import { releaseFromEnvironment } from './flags/runtime-config.ts';
+import { bindMethods } from '../apiserver/apimachinery/bind-methods.ts';
+import { publicClient } from '../apiserver/object-client/public-client.ts';
+import { deduplicate } from '../runtime/collections/deduplicate.ts';
 import type {
   UntypedObject,
   LocalClient as ClientOf,
   ObjectRef,
   Subresource as SubresourceOf,
-} from '../apiserver/apimachinery/local-client-types.js';
+} from '../apiserver/apimachinery/local-client-types.ts';
 import type {
   PodBehavior,
   PodBehaviorFunction,
   PodBehaviorRule,
   PodFailure,
-} from '../simulation/behaviors/types.js';
-import { createWaits } from './test-controls/wait-for.js';
-import type { Waits } from './test-controls/wait-types.js';
-import type { TestControls } from './test-controls/test-controls.js';
+} from '../simulation/behaviors/types.ts';
+import { createWaits } from './test-controls/wait-for.ts';
+import type { Waits } from './test-controls/wait-types.ts';
+import type { TestControls } from './test-controls/test-controls.ts';
 import type {
   CommandOptions,
   CommandResult,
@@ -50,8 +50,8 @@ import type {
   RequestRecord,
   TestFailure,
   UnmatchedRule,
-} from '../apiserver/apimachinery/test-control-types.js';
-import { systemClock, type Clock } from '../runtime/time/clock.js';
+} from '../apiserver/apimachinery/test-control-types.ts';
+import { systemClock, type Clock } from '../runtime/time/clock.ts';
 import {
   aClock,
   aFunction,
@@ -60,10 +60,10 @@ import {
   formatOptionValue,
   strings,
   findInvalidOption,
-} from '../runtime/options/option-validation.js';
+} from '../runtime/options/option-validation.ts';
 
 export { ClusterError };
-export { ApiError } from '../apiserver/apimachinery/api-error.js';
+export { ApiError } from '../apiserver/apimachinery/api-error.ts';
 export type {
   UntypedObject,
   ApplyOptions,
@@ -83,11 +83,11 @@ export type {
   WatchEvent,
   WatchOptions,
   WriteOptions,
-} from '../apiserver/apimachinery/local-client-types.js';
-export type { KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
+} from '../apiserver/apimachinery/local-client-types.ts';
+export type { KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.ts';
 export type * from '../schemas/built-in-types.js';
-export type * from '../simulation/behaviors/types.js';
-export type * from '../apiserver/apimachinery/test-control-types.js';
+export type * from '../simulation/behaviors/types.ts';
+export type * from '../apiserver/apimachinery/test-control-types.ts';
 export type { Clock, FlagOptions, LogLine, ManifestSource };
 
 /** An in-process Kubernetes API client that acts as one user. */

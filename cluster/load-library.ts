@@ -4,7 +4,7 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
-import { cachePathFor, cpuMsSince, runScript } from '../runtime/process/v8-code-cache.js';
+import { cachePathFor, cpuMsSince, runScript } from '../runtime/process/v8-code-cache.ts';
 
 function loadLibrary(): unknown {
   const file = join(__dirname, 'all.js');

@@ -1,7 +1,7 @@
 // The console server's response types, apart from events. Errors are `{message}`, with a
 // human-readable message.
-import type { ShellName } from '../runtime/shell/shells.js';
-import type { Breakpoint, FieldChange } from './events.js';
+import type { ShellName } from '../runtime/shell/shells.ts';
+import type { Breakpoint, FieldChange } from './events.ts';
 
 /** The first message of every event stream. It resets the UI's state. */
 export interface Hello {

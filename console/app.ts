@@ -1,17 +1,17 @@
 // The console's Express app: login, static files and the routes of routes.ts. It is served on
 // loopback only.
 import { readFile } from 'node:fs/promises';
-import { bundlePath } from '../apiserver/paths.js';
-import { abortOnStall, defaultStallTimeoutMs } from '../runtime/net/stalled-client.js';
-import type { ResponseBudget } from '../runtime/memory/response-budget.js';
+import { bundlePath } from '../apiserver/paths.ts';
+import { abortOnStall, defaultStallTimeoutMs } from '../runtime/net/stalled-client.ts';
+import type { ResponseBudget } from '../runtime/memory/response-budget.ts';
 import {
   ConcurrencyLimitError,
   controlHandler,
   routes,
   sendError,
   type RouteDeps,
-} from './routes.js';
-import type { SessionAuth, Viewer } from './session-auth.js';
+} from './routes.ts';
+import type { SessionAuth, Viewer } from './session-auth.ts';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 
 interface ConsoleAppDeps extends RouteDeps {

@@ -1,17 +1,17 @@
 // One attempt at a challenge. It checks the requirements against the store, and against the events
 // since the challenge was set up.
-import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.js';
-import type { Clock } from '../runtime/time/clock.js';
-import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.js';
-import { StoreError } from '../store/index.js';
-import { ConsoleRequestError } from './control-commands.js';
+import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.ts';
+import type { Clock } from '../runtime/time/clock.ts';
+import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.ts';
+import { StoreError } from '../store/index.ts';
+import { ConsoleRequestError } from './control-commands.ts';
 import {
   peersIn,
   type ConsoleEvent,
   type EventOfType,
   type MemberSpace,
   type Time,
-} from './events.js';
+} from './events.ts';
 import {
   incrementIntervalMs,
   type Challenge,
@@ -19,9 +19,9 @@ import {
   type Counter,
   type ObjectRef,
   type Requirement,
-} from './lessons/challenges/challenge.js';
-import { parseObject, readHistory, type ConsoleStore } from './stored-value.js';
-import { isNearlyFull } from './monitor.js';
+} from './lessons/challenges/challenge.ts';
+import { parseObject, readHistory, type ConsoleStore } from './stored-value.ts';
+import { isNearlyFull } from './monitor.ts';
 
 export interface ChallengeAttemptDeps {
   readonly store: ConsoleStore;

@@ -2,30 +2,30 @@
 // merges the members' events, watches the store's keys and executes commands. Recording runs only
 // while a viewer is connected, unless `alwaysRecord` is set.
 import { basename } from 'node:path';
-import type { ShellName } from '../runtime/shell/shells.js';
-import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import { sleep, type Clock } from '../runtime/time/clock.js';
-import { encodeUtf8 } from '../runtime/text/utf8.js';
-import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
-import type { RouteDeps } from './routes.js';
-import { ChallengeAttempt, confirmSolved } from './challenge-attempt.js';
-import type { ChallengeResult } from './lessons/challenges/challenge.js';
-import { challenges } from './lessons/challenges/challenges.js';
-import { listDiscardedChanges } from './discarded-changes.js';
-import { EventBuffer } from './event-buffer.js';
-import { EventBatcher } from './event-batcher.js';
-import type { MemberLink, MemberProcesses } from './member-link.js';
-import { ConsoleRequestError, ControlCommands } from './control-commands.js';
-import { KeyBrowser } from './key-browser.js';
-import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
-import type { ConsoleEvent, ControlCommand, MonitorQuery } from './events.js';
-import type { Hello, MonitorTable } from './api-types.js';
-import { StorageCommands } from './storage-commands.js';
-import { describeStoredBytes } from './stored-bytes.js';
-import type { ConsoleStore } from './stored-value.js';
-import { Membership } from './membership.js';
-import { readMonitor } from './monitor.js';
-import { describeStray, isStray } from './stray-member.js';
+import type { ShellName } from '../runtime/shell/shells.ts';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.ts';
+import { sleep, type Clock } from '../runtime/time/clock.ts';
+import { encodeUtf8 } from '../runtime/text/utf8.ts';
+import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.ts';
+import type { RouteDeps } from './routes.ts';
+import { ChallengeAttempt, confirmSolved } from './challenge-attempt.ts';
+import type { ChallengeResult } from './lessons/challenges/challenge.ts';
+import { challenges } from './lessons/challenges/challenges.ts';
+import { listDiscardedChanges } from './discarded-changes.ts';
+import { EventBuffer } from './event-buffer.ts';
+import { EventBatcher } from './event-batcher.ts';
+import type { MemberLink, MemberProcesses } from './member-link.ts';
+import { ConsoleRequestError, ControlCommands } from './control-commands.ts';
+import { KeyBrowser } from './key-browser.ts';
+import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.ts';
+import type { ConsoleEvent, ControlCommand, MonitorQuery } from './events.ts';
+import type { Hello, MonitorTable } from './api-types.ts';
+import { StorageCommands } from './storage-commands.ts';
+import { describeStoredBytes } from './stored-bytes.ts';
+import type { ConsoleStore } from './stored-value.ts';
+import { Membership } from './membership.ts';
+import { readMonitor } from './monitor.ts';
+import { describeStray, isStray } from './stray-member.ts';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;

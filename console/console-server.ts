@@ -3,15 +3,15 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
-import { withPipelining } from '../runtime/net/http1-pipelining.js';
-import { createConsoleApp } from './app.js';
-import { ConsoleBackend, type ConsoleBackendOptions } from './console-backend.js';
-import { SessionAuth } from './session-auth.js';
-import type { ConsoleEvent } from './events.js';
-import { withListenFlags } from '../runtime/net/listen-error.js';
-import { closeIfReserved } from '../runtime/process/file-descriptors.js';
-import { ResponseBudget } from '../runtime/memory/response-budget.js';
-import { systemTimer } from '../runtime/time/timer.js';
+import { withPipelining } from '../runtime/net/http1-pipelining.ts';
+import { createConsoleApp } from './app.ts';
+import { ConsoleBackend, type ConsoleBackendOptions } from './console-backend.ts';
+import { SessionAuth } from './session-auth.ts';
+import type { ConsoleEvent } from './events.ts';
+import { withListenFlags } from '../runtime/net/listen-error.ts';
+import { closeIfReserved } from '../runtime/process/file-descriptors.ts';
+import { ResponseBudget } from '../runtime/memory/response-budget.ts';
+import { systemTimer } from '../runtime/time/timer.ts';
 
 export interface ConsoleOptions extends ConsoleBackendOptions {
   /** The port to listen on, or 0 for any free port. */

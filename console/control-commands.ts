@@ -2,11 +2,11 @@
 // paused, request deadlines are suspended on all members. To pause a write before it is
 // acknowledged, the leader first parks its followers' replies. Breakpoints are shared: the latest
 // command wins, and all viewers see the same state.
-import { printable } from '../runtime/text/sanitize.js';
-import { encodeUtf8 } from '../runtime/text/utf8.js';
-import { summarizeValue } from './value-summary.js';
-import { CutLinks } from './cut-links.js';
-import type { MemberLink, MemberProcesses } from './member-link.js';
+import { printable } from '../runtime/text/sanitize.ts';
+import { encodeUtf8 } from '../runtime/text/utf8.ts';
+import { summarizeValue } from './value-summary.ts';
+import { CutLinks } from './cut-links.ts';
+import type { MemberLink, MemberProcesses } from './member-link.ts';
 import {
   breakpointNames,
   type Breakpoint,
@@ -15,7 +15,7 @@ import {
   type Fault,
   type KeyCopy,
   type MemberState,
-} from './events.js';
+} from './events.ts';
 
 export class ConsoleRequestError extends Error {}
 

@@ -1,7 +1,7 @@
 // The links between members that a viewer has cut. Both ends drop the traffic of a cut link, so it
 // stays cut while one of them restarts.
-import { peersIn, type Link } from './events.js';
-import type { MemberLink } from './member-link.js';
+import { peersIn, type Link } from './events.ts';
+import type { MemberLink } from './member-link.ts';
 
 export class CutLinks {
   readonly #members: readonly MemberLink[];

@@ -1,10 +1,10 @@
 // Serves /debug/trace?seconds=N, which streams a Perfetto trace of all requests in the next N
 // seconds. Recording stops when the client disconnects. If the trace gets too large or the client
 // reads too slowly, it ends early as a valid file.
-import { badRequest } from '../apiserver/apimachinery/api-error.js';
-import type { RequestContext, Output, Reply } from '../apiserver/http/request-context.js';
-import { PerfettoFile } from './perfetto.js';
-import { Recorder, type RecorderSource } from './recorder.js';
+import { badRequest } from '../apiserver/apimachinery/api-error.ts';
+import type { RequestContext, Output, Reply } from '../apiserver/http/request-context.ts';
+import { PerfettoFile } from './perfetto.ts';
+import { Recorder, type RecorderSource } from './recorder.ts';
 
 const defaultSeconds = 5;
 const maxSeconds = 300;

@@ -1,6 +1,6 @@
 // Selects the changes that the diagram of a restore shows as undone.
-import type { ConsoleEvent, EventOfType } from './events.js';
-import { isWrittenByCluster } from './key-categories.js';
+import type { ConsoleEvent, EventOfType } from './events.ts';
+import { isWrittenByCluster } from './key-categories.ts';
 
 /** The diagram has room for this many. */
 const maxChanges = 2;

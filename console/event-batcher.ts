@@ -1,7 +1,7 @@
 // Batches events at about the UI's frame rate, so that a thousand writes per second become thirty
 // messages.
-import type { Clock } from '../runtime/time/clock.js';
-import type { ConsoleEvent } from './events.js';
+import type { Clock } from '../runtime/time/clock.ts';
+import type { ConsoleEvent } from './events.ts';
 
 const flushIntervalMs = 33;
 

@@ -1,7 +1,7 @@
 // A size-limited buffer of the events of all members, in arrival order, for current and later
 // viewers. The oldest events are evicted first. Each batch is serialized once for all viewers.
-import { RetainedState } from './retained-state.js';
-import type { ConsoleEvent } from './events.js';
+import { RetainedState } from './retained-state.ts';
+import type { ConsoleEvent } from './events.ts';
 
 export interface EventBatch {
   readonly events: readonly ConsoleEvent[];

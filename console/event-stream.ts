@@ -2,11 +2,11 @@
 // behind, its queue is dropped, and the stream restarts from the event buffer once the socket has
 // drained. A slow browser never blocks others, and queued batches are shared between streams.
 import type { Writable } from 'node:stream';
-import { waitForDrain } from '../apiserver/http/response/util.js';
-import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
-import type { EventBatch, EventBuffer } from './event-buffer.js';
-import { ViewerPermissions } from './viewer-permissions.js';
-import type { Viewer } from './session-auth.js';
+import { waitForDrain } from '../apiserver/http/response/util.ts';
+import { yieldToEventLoop } from '../runtime/scheduler/yield.ts';
+import type { EventBatch, EventBuffer } from './event-buffer.ts';
+import { ViewerPermissions } from './viewer-permissions.ts';
+import type { Viewer } from './session-auth.ts';
 
 /** Must exceed the size of the event buffer, or a new stream would overflow immediately. */
 const maxQueuedCharacters = 8 * 1024 * 1024;

@@ -1,6 +1,6 @@
 // The console's events and control commands, shared by the server, the member processes and the UI.
 // The UI renders each frame as a pure function of the events and a point in time.
-import type { MessageFields, RaftState, TermRun, Verdict } from '../store/consensus/raft/report.js';
+import type { MessageFields, RaftState, TermRun, Verdict } from '../store/consensus/raft/report.ts';
 
 export type { MessageFields, TermRun };
 export type MemberRaftState = RaftState<string>;

@@ -1,13 +1,13 @@
 // Reads stored keys and their history for the console, at any revision that has not been compacted.
 // A Secret's value is returned only on explicit request, one key at a time.
-import { cellValueAt } from '../apiserver/kinds/columns/duration.js';
-import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.js';
-import { StoreError, type KeyValue, type WatchEvent } from '../store/index.js';
-import type { Column } from '../apiserver/kinds/resource.js';
-import { shellQuote } from '../runtime/shell/shell-quote.js';
-import { keyHistory } from './key-history.js';
-import { changesOfRequest, type RequestChange } from './request-table.js';
+import { cellValueAt } from '../apiserver/kinds/columns/duration.ts';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.ts';
+import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.ts';
+import { StoreError, type KeyValue, type WatchEvent } from '../store/index.ts';
+import type { Column } from '../apiserver/kinds/resource.ts';
+import { shellQuote } from '../runtime/shell/shell-quote.ts';
+import { keyHistory } from './key-history.ts';
+import { changesOfRequest, type RequestChange } from './request-table.ts';
 import {
   formatStoredValue,
   parseObject,
@@ -15,15 +15,15 @@ import {
   rangeOf,
   yieldBeforeParsing,
   type ConsoleStore,
-} from './stored-value.js';
-import type { EventOfType, KeyChange } from './events.js';
-import { describeValue, summarizeValue } from './value-summary.js';
-import { loadOnDemand } from '../runtime/process/file-descriptors.js';
-import type { KeyResponse, ListedKey, TableResponse } from './api-types.js';
-import { firstPageLimit, maxPageBytes, nextPageLimit } from '../apiserver/storage/page-limit.js';
-import { readPages } from '../apiserver/storage/read-pages.js';
+} from './stored-value.ts';
+import type { EventOfType, KeyChange } from './events.ts';
+import { describeValue, summarizeValue } from './value-summary.ts';
+import { loadOnDemand } from '../runtime/process/file-descriptors.ts';
+import type { KeyResponse, ListedKey, TableResponse } from './api-types.ts';
+import { firstPageLimit, maxPageBytes, nextPageLimit } from '../apiserver/storage/page-limit.ts';
+import { readPages } from '../apiserver/storage/read-pages.ts';
 
-const loadColumns = loadOnDemand(() => import('./object-columns.js'));
+const loadColumns = loadOnDemand(() => import('./object-columns.ts'));
 
 export interface TableQuery {
   /** The full key prefix with a trailing slash, such as `/registry/deployments/default/`. */

@@ -1,5 +1,5 @@
 // Recognizes the keys that the cluster writes on its own.
-import type { KeyChange } from './events.js';
+import type { KeyChange } from './events.ts';
 
 const isEventKey = (key: string): boolean => key.startsWith('/registry/events/');
 const isLeaseKey = (key: string): boolean => key.startsWith('/registry/leases/');

@@ -1,8 +1,8 @@
 // Computes the recent history of one key as field-level diffs. Memory use is bounded, regardless of
 // the length of the history and the size of the values.
-import type { JsonObject } from '../apiserver/apimachinery/kube-object.js';
-import type { WatchEvent } from '../store/index.js';
-import { diffObjects, diffSecretValues, withoutManagedFields } from './request-details.js';
+import type { JsonObject } from '../apiserver/apimachinery/kube-object.ts';
+import type { WatchEvent } from '../store/index.ts';
+import { diffObjects, diffSecretValues, withoutManagedFields } from './request-details.ts';
 import {
   isSmallEnoughToParse,
   parseObject,
@@ -10,8 +10,8 @@ import {
   typeOfChange,
   yieldBeforeParsing,
   type ConsoleStore,
-} from './stored-value.js';
-import type { HistoryEntry } from './api-types.js';
+} from './stored-value.ts';
+import type { HistoryEntry } from './api-types.ts';
 
 /** A value, or the reason why it is not available. */
 type Value = Uint8Array | 'compacted' | 'too-large';

@@ -1,9 +1,9 @@
 // The console server's connection to one member. This file implements it for a member in the same
 // process, and cli/learn for other processes.
-import { errorMessage } from '../runtime/text/error-message.js';
-import type { FaultInjector, MemberApi, RangeQuery, RangeResult } from '../store/index.js';
-import { Recorder, type RecorderSource } from './recorder.js';
-import type { Breakpoint, ConsoleEvent, ListedMember, MemberSpace, Time } from './events.js';
+import { errorMessage } from '../runtime/text/error-message.ts';
+import type { FaultInjector, MemberApi, RangeQuery, RangeResult } from '../store/index.ts';
+import { Recorder, type RecorderSource } from './recorder.ts';
+import type { Breakpoint, ConsoleEvent, ListedMember, MemberSpace, Time } from './events.ts';
 
 /** A command that the member confirms with a `task-done` event. */
 export type StorageTask =

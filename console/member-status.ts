@@ -1,7 +1,7 @@
 // Polls a member's Raft status ten times per second and emits a `status` event whenever it changes.
-import type { Clock } from '../runtime/time/clock.js';
-import type { MemberApi, MemberRaftStatus } from '../store/index.js';
-import type { EventOfType } from './events.js';
+import type { Clock } from '../runtime/time/clock.ts';
+import type { MemberApi, MemberRaftStatus } from '../store/index.ts';
+import type { EventOfType } from './events.ts';
 
 export type MemberStatusEvent = Omit<EventOfType<'status'>, 'at' | 'member'>;
 

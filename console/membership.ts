@@ -1,9 +1,9 @@
 // Follows the member list of a cluster for learning, which the user can change with etcdctl. The
 // supervisor has a fixed set of processes, so a replacement takes the name and the peer URL of the
 // member that was removed.
-import { sleep, type Clock } from '../runtime/time/clock.js';
-import type { ConsoleEvent, ListedMember } from './events.js';
-import type { MemberLink, MemberProcesses, MembershipChange } from './member-link.js';
+import { sleep, type Clock } from '../runtime/time/clock.ts';
+import type { ConsoleEvent, ListedMember } from './events.ts';
+import type { MemberLink, MemberProcesses, MembershipChange } from './member-link.ts';
 
 interface MembershipDeps {
   readonly links: readonly MemberLink[];

@@ -1,14 +1,14 @@
 // Builds the tables that a lesson shows below the diagram. They describe the cluster as it is now, so
 // that the learner needs no command to see the result of a step.
-import { getObjects, getString } from '../apiserver/apimachinery/field-accessors.js';
-import { formatBytes } from '../runtime/text/format-bytes.js';
-import { pluralize } from '../runtime/text/pluralize.js';
-import type { MonitorCell, MonitorTable } from './api-types.js';
-import type { ListedMember, MemberSpace, MonitorQuery } from './events.js';
-import type { MemberLink } from './member-link.js';
-import { formatValue, readStoredValues } from './stored-bytes.js';
-import { parseStoredObject, type ConsoleStore } from './stored-value.js';
-import { summarizeValue } from './value-summary.js';
+import { getObjects, getString } from '../apiserver/apimachinery/field-accessors.ts';
+import { formatBytes } from '../runtime/text/format-bytes.ts';
+import { pluralize } from '../runtime/text/pluralize.ts';
+import type { MonitorCell, MonitorTable } from './api-types.ts';
+import type { ListedMember, MemberSpace, MonitorQuery } from './events.ts';
+import type { MemberLink } from './member-link.ts';
+import { formatValue, readStoredValues } from './stored-bytes.ts';
+import { parseStoredObject, type ConsoleStore } from './stored-value.ts';
+import { summarizeValue } from './value-summary.ts';
 
 export interface MonitorDeps {
   readonly store: ConsoleStore;

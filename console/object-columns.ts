@@ -1,11 +1,11 @@
 // Finds the `kubectl get` columns for a key prefix. This module is loaded when a table is first
 // requested.
-import { customResourceDefinition } from '../apiserver/crd/crd-strategy.js';
-import { builtInResources } from '../apiserver/kinds/built-in-resources.js';
-import { defaultColumns } from '../apiserver/kinds/columns/cells.js';
-import { builtInKinds } from '../apiserver/kinds/built-in-kinds.js';
-import type { Column } from '../apiserver/kinds/resource.js';
-import { defaultRelease } from '../apiserver/releases/release.js';
+import { customResourceDefinition } from '../apiserver/crd/crd-strategy.ts';
+import { builtInResources } from '../apiserver/kinds/built-in-resources.ts';
+import { defaultColumns } from '../apiserver/kinds/columns/cells.ts';
+import { builtInKinds } from '../apiserver/kinds/built-in-kinds.ts';
+import type { Column } from '../apiserver/kinds/resource.ts';
+import { defaultRelease } from '../apiserver/releases/release.ts';
 
 /** The IP and port ranges are placeholders, because no objects are created here. */
 const kinds = builtInKinds({

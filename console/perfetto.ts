@@ -4,8 +4,8 @@
 //
 // Slices on one track must nest or be disjoint, so spans that can overlap are written as async
 // event pairs ('b' and 'e').
-import { RequestSpanCollector, type RequestTrace } from './request-spans.js';
-import type { ConsoleEvent, EventOfType, Time } from './events.js';
+import { RequestSpanCollector, type RequestTrace } from './request-spans.ts';
+import type { ConsoleEvent, EventOfType, Time } from './events.ts';
 
 interface TraceEvent {
   readonly name: string;

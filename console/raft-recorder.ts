@@ -1,7 +1,7 @@
 // Converts the reports of a member's Raft observer into console events, at a rate that a viewer can
 // use.
-import type { RaftReport } from '../store/index.js';
-import type { RaftEvent } from './events.js';
+import type { RaftReport } from '../store/index.ts';
+import type { RaftEvent } from './events.ts';
 
 /** Under load, further reports are left out. A catch-up among five members needs far fewer. */
 const maxReportsPerSecond = 300;

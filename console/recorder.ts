@@ -1,22 +1,22 @@
 // Converts one server's trace marks into console events. For the UI, requests are sampled at a rate
 // that a viewer can follow. Trace exporters supply their own filter instead.
-import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.js';
-import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.js';
-import type { Clock } from '../runtime/time/clock.js';
-import type { FaultInjector, MemberApi, Trace, TraceMark } from '../store/index.js';
-import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
-import { EventBatcher } from './event-batcher.js';
-import { RequestSampler } from './request-sampler.js';
-import { RaftRecorder } from './raft-recorder.js';
-import { pollMemberStatus } from './member-status.js';
+import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.ts';
+import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.ts';
+import type { Clock } from '../runtime/time/clock.ts';
+import type { FaultInjector, MemberApi, Trace, TraceMark } from '../store/index.ts';
+import { mastersGroup } from '../apiserver/apimachinery/user-info.ts';
+import { EventBatcher } from './event-batcher.ts';
+import { RequestSampler } from './request-sampler.ts';
+import { RaftRecorder } from './raft-recorder.ts';
+import { pollMemberStatus } from './member-status.ts';
 import {
   defaultedFields,
   describeWrite,
   maxComparedBytes,
   sentResourceVersion,
   sourcesOfFields,
-} from './request-details.js';
-import type { ConsoleEvent, EventOfType, FieldSource } from './events.js';
+} from './request-details.ts';
+import type { ConsoleEvent, EventOfType, FieldSource } from './events.ts';
 
 /** The components of a running server that the recorder observes. */
 export interface RecorderSource {

@@ -1,15 +1,15 @@
 // Describes a write for the console: the fields set by defaulting and admission, and the store
 // transaction.
-import { stringifyJson, toJson } from '../apiserver/apimachinery/json/json.js';
-import { decodeUtf8 } from '../runtime/text/utf8.js';
-import type { Txn } from '../store/index.js';
-import { changedFields } from '../apiserver/apimachinery/json/diff.js';
-import { isJsonObject, type Json, type JsonObject } from '../apiserver/apimachinery/kube-object.js';
-import { parseYamlDocument } from '../apiserver/apimachinery/yaml/yaml.js';
-import type { EventOfType, FieldChange, FieldSource, SourcedLine } from './events.js';
-import { getObject, getString, getStringMap } from '../apiserver/apimachinery/field-accessors.js';
-import { parseObject } from './stored-value.js';
-import { stringifyYaml } from '../apiserver/apimachinery/yaml/writer.js';
+import { stringifyJson, toJson } from '../apiserver/apimachinery/json/json.ts';
+import { decodeUtf8 } from '../runtime/text/utf8.ts';
+import type { Txn } from '../store/index.ts';
+import { changedFields } from '../apiserver/apimachinery/json/diff.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apiserver/apimachinery/kube-object.ts';
+import { parseYamlDocument } from '../apiserver/apimachinery/yaml/yaml.ts';
+import type { EventOfType, FieldChange, FieldSource, SourcedLine } from './events.ts';
+import { getObject, getString, getStringMap } from '../apiserver/apimachinery/field-accessors.ts';
+import { parseObject } from './stored-value.ts';
+import { stringifyYaml } from '../apiserver/apimachinery/yaml/writer.ts';
 
 interface WriteDescription {
   readonly payload: Omit<EventOfType<'txn'>, 'type' | 'at' | 'member' | 'id'>;

@@ -1,7 +1,7 @@
 // Samples the requests that the console shows individually, up to a rate that a viewer can follow.
 // Above that rate, it reports only counts.
-import type { TraceMark } from '../store/index.js';
-import type { EventOfType } from './events.js';
+import type { TraceMark } from '../store/index.ts';
+import type { EventOfType } from './events.ts';
 
 type Rate = EventOfType<'rate'>;
 type ReceivedRequest = Pick<

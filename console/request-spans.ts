@@ -1,6 +1,6 @@
 // Assembles console events into one trace per request: its start, the duration of each step, and
 // its result. The Perfetto and OTLP exporters use these traces.
-import type { ConsoleEvent, EventOfType, RequestStage, Time } from './events.js';
+import type { ConsoleEvent, EventOfType, RequestStage, Time } from './events.ts';
 
 export interface RequestStep {
   readonly name: string;

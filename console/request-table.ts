@@ -1,9 +1,9 @@
 // Serves /requests and /request-changes: pages of the request log, and the change that one made.
-import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import type { WatchEvent } from '../store/index.js';
-import { keyHistory } from './key-history.js';
-import type { FieldChange } from './events.js';
-import { rangeOf, readHistory, typeOfChange, type ConsoleStore } from './stored-value.js';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.ts';
+import type { WatchEvent } from '../store/index.ts';
+import { keyHistory } from './key-history.ts';
+import type { FieldChange } from './events.ts';
+import { rangeOf, readHistory, typeOfChange, type ConsoleStore } from './stored-value.ts';
 
 /** An empty filter matches all requests. */
 interface RequestFilter {

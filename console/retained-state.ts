@@ -1,7 +1,7 @@
 // Retains the events that still matter after they are evicted from the event buffer: each member's
 // status, the settings that lessons change, and open requests such as watches and paused writes. A
 // viewer that connects later needs them to interpret newer events.
-import type { ConsoleEvent } from './events.js';
+import type { ConsoleEvent } from './events.ts';
 
 /** The maximum number of open requests to retain. Long-running requests are rare. */
 const maxRequests = 1_000;

@@ -1,30 +1,30 @@
 // The console's data routes: the event stream, key browsing at a revision, and control commands.
 // They depend on no web framework, so that app.ts and the playground can both serve them.
-import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import { stringOrEmpty } from '../apiserver/apimachinery/kube-object.js';
-import { waitForDrain } from '../apiserver/http/response/util.js';
-import { StoreError } from '../store/index.js';
-import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
-import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
-import { ConcurrencyLimiter } from '../runtime/concurrency/concurrency-limiter.js';
-import type { EventBuffer } from './event-buffer.js';
-import type { Viewer } from './session-auth.js';
-import { EventStream, type EventStreamResponse } from './event-stream.js';
-import { ConsoleRequestError } from './control-commands.js';
-import { pageOfRequests } from './request-table.js';
-import { packReport } from './report/packed-report.js';
-import type { Report } from './report/report-types.js';
-import type { ChallengeResult } from './lessons/challenges/challenge.js';
-import type { MonitorTable } from './api-types.js';
-import { PerfettoFile } from './perfetto.js';
-import { isCompacted, type KeyBrowser, type KeyPage } from './key-browser.js';
-import type { ViewerPermissions } from './viewer-permissions.js';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.ts';
+import { stringOrEmpty } from '../apiserver/apimachinery/kube-object.ts';
+import { waitForDrain } from '../apiserver/http/response/util.ts';
+import { StoreError } from '../store/index.ts';
+import type { UserInfo } from '../apiserver/apimachinery/user-info.ts';
+import { yieldToEventLoop } from '../runtime/scheduler/yield.ts';
+import { ConcurrencyLimiter } from '../runtime/concurrency/concurrency-limiter.ts';
+import type { EventBuffer } from './event-buffer.ts';
+import type { Viewer } from './session-auth.ts';
+import { EventStream, type EventStreamResponse } from './event-stream.ts';
+import { ConsoleRequestError } from './control-commands.ts';
+import { pageOfRequests } from './request-table.ts';
+import { packReport } from './report/packed-report.ts';
+import type { Report } from './report/report-types.ts';
+import type { ChallengeResult } from './lessons/challenges/challenge.ts';
+import type { MonitorTable } from './api-types.ts';
+import { PerfettoFile } from './perfetto.ts';
+import { isCompacted, type KeyBrowser, type KeyPage } from './key-browser.ts';
+import type { ViewerPermissions } from './viewer-permissions.ts';
 import {
   monitorTypes,
   parseControlCommand,
   type ControlCommand,
   type MonitorQuery,
-} from './events.js';
+} from './events.ts';
 
 export interface RouteDeps {
   readonly eventBuffer: EventBuffer;

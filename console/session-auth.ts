@@ -3,7 +3,7 @@
 // Host.
 import { timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
+import type { UserInfo } from '../apiserver/apimachinery/user-info.ts';
 
 export interface Viewer {
   /** Undefined for the owner, who opened the printed link. */

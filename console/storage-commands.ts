@@ -1,11 +1,11 @@
 // Executes the commands of the lessons on a full store and on encryption. Each becomes a task for
 // all running members, and ends when they have confirmed it.
-import type { Clock } from '../runtime/time/clock.js';
-import { formatBytes } from '../runtime/text/format-bytes.js';
-import { ConsoleRequestError, type ControlCommands } from './control-commands.js';
-import type { ConsoleEvent, EventOfType, MemberSpace, StorageAction } from './events.js';
-import { formatEncryptionConfig } from './lessons/encryption-config.js';
-import type { MemberLink, StorageTask } from './member-link.js';
+import type { Clock } from '../runtime/time/clock.ts';
+import { formatBytes } from '../runtime/text/format-bytes.ts';
+import { ConsoleRequestError, type ControlCommands } from './control-commands.ts';
+import type { ConsoleEvent, EventOfType, MemberSpace, StorageAction } from './events.ts';
+import { formatEncryptionConfig } from './lessons/encryption-config.ts';
+import type { MemberLink, StorageTask } from './member-link.ts';
 
 /** The space that `limit-space` leaves, which fits three revisions of the lesson's object. */
 const spareBytes = 3.25 * 2 ** 20;

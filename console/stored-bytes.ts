@@ -1,9 +1,9 @@
 // Shows a key's values as the store holds them, for `frontdesk learn bytes` and the monitor.
-import { printable } from '../runtime/text/sanitize.js';
-import { encodeUtf8 } from '../runtime/text/utf8.js';
-import { StoreError, type KeyValue } from '../store/index.js';
-import { ConsoleRequestError } from './control-commands.js';
-import type { ConsoleStore } from './stored-value.js';
+import { printable } from '../runtime/text/sanitize.ts';
+import { encodeUtf8 } from '../runtime/text/utf8.ts';
+import { StoreError, type KeyValue } from '../store/index.ts';
+import { ConsoleRequestError } from './control-commands.ts';
+import type { ConsoleStore } from './stored-value.ts';
 
 const maxRevisions = 5;
 /** The start of a value has its format or its encryption prefix, and the end has its data. */

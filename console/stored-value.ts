@@ -1,11 +1,11 @@
 // Reads stored values, and decodes them for display.
-import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.js';
-import { jsonToYaml } from '../apiserver/http/response/yaml-body.js';
-import { protobufToJson } from '../apiserver/storage/stored-protobuf.js';
-import { largeObjectBytes, yieldIfOverBudget } from '../runtime/scheduler/yield.js';
-import { isJsonObject, type JsonObject } from '../apiserver/apimachinery/kube-object.js';
-import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
-import { prefixEnd, type KeyValueStore, type WatchEvent } from '../store/index.js';
+import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.ts';
+import { jsonToYaml } from '../apiserver/http/response/yaml-body.ts';
+import { protobufToJson } from '../apiserver/storage/stored-protobuf.ts';
+import { largeObjectBytes, yieldIfOverBudget } from '../runtime/scheduler/yield.ts';
+import { isJsonObject, type JsonObject } from '../apiserver/apimachinery/kube-object.ts';
+import { parseTrustedJson } from '../apiserver/apimachinery/json/json.ts';
+import { prefixEnd, type KeyValueStore, type WatchEvent } from '../store/index.ts';
 
 /** The operations of the store that the console uses. */
 export type ConsoleStore = Pick<KeyValueStore, 'range' | 'watch' | 'status' | 'compact'>;

@@ -1,6 +1,6 @@
 // Summarizes a stored object in a few words for display next to its key. Kinds without their own
 // summarizer show their phase.
-import type { JsonObject } from '../apiserver/apimachinery/kube-object.js';
+import type { JsonObject } from '../apiserver/apimachinery/kube-object.ts';
 import {
   getInt,
   getObject,
@@ -9,11 +9,11 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../apiserver/apimachinery/field-accessors.js';
-import { isEncrypted } from '../apiserver/storage/decryption-state.js';
-import { formatBytes } from '../runtime/text/format-bytes.js';
-import { deletionFields, type KeyChange } from './events.js';
-import { isSmallEnoughToParse, parseObject } from './stored-value.js';
+} from '../apiserver/apimachinery/field-accessors.ts';
+import { isEncrypted } from '../apiserver/storage/decryption-state.ts';
+import { formatBytes } from '../runtime/text/format-bytes.ts';
+import { deletionFields, type KeyChange } from './events.ts';
+import { isSmallEnoughToParse, parseObject } from './stored-value.ts';
 
 const phaseOf = (object: JsonObject): string => getString(object, 'status', 'phase');
 

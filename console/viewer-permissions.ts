@@ -1,8 +1,8 @@
 // Decides which keys a console viewer may see: those of the resources that the user may list. A key
 // stays hidden while its first authorization decision is pending.
-import type { Authorizer } from '../apiserver/auth/authorization/authorizer.js';
-import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
-import type { ConsoleEvent } from './events.js';
+import type { Authorizer } from '../apiserver/auth/authorization/authorizer.ts';
+import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.ts';
+import type { ConsoleEvent } from './events.ts';
 
 export type ResourceOfKey = (key: string) =>
   | {

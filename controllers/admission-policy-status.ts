@@ -1,17 +1,17 @@
 // Type-checks the expressions of each ValidatingAdmissionPolicy against the schemas of the
 // resources that it matches, and writes the warnings to `status.typeChecking`. Equivalent to
 // kube-controller-manager's validatingadmissionpolicy-status-controller.
-import { types, type Type } from '../apiserver/cel/checker/types.js';
-import { compile, CompileError, type CelDeclarations } from '../apiserver/cel/environment.js';
-import { CompileBudget } from '../apiserver/cel/compile-budget.js';
-import { compilePolicyVariables } from '../apiserver/cel/policy-expressions.js';
-import { declaredTypeToCel } from '../apiserver/cel/schema/declared-type.js';
+import { types, type Type } from '../apiserver/cel/checker/types.ts';
+import { compile, CompileError, type CelDeclarations } from '../apiserver/cel/environment.ts';
+import { CompileBudget } from '../apiserver/cel/compile-budget.ts';
+import { compilePolicyVariables } from '../apiserver/cel/policy-expressions.ts';
+import { declaredTypeToCel } from '../apiserver/cel/schema/declared-type.ts';
 import {
   parseApiVersion,
   type JsonObject,
   type KubeObject,
-} from '../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../apiserver/kinds/resource.js';
+} from '../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../apiserver/kinds/resource.ts';
 import {
   getObject,
   getObjects,
@@ -19,14 +19,14 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../apiserver/apimachinery/field-accessors.js';
-import { runIncrementally, yieldToEventLoop } from '../runtime/scheduler/yield.js';
-import { typeOf } from '../apiserver/schema/compile-type.js';
-import type { ControllerContext } from './framework/types.js';
-import { controllerIdentity } from './framework/client.js';
-import type { ControllerApi } from './framework/controller-api.js';
-import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { update } from './framework/reconcile/writes.js';
+} from '../apiserver/apimachinery/field-accessors.ts';
+import { runIncrementally, yieldToEventLoop } from '../runtime/scheduler/yield.ts';
+import { typeOf } from '../apiserver/schema/compile-type.ts';
+import type { ControllerContext } from './framework/types.ts';
+import { controllerIdentity } from './framework/client.ts';
+import type { ControllerApi } from './framework/controller-api.ts';
+import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import { update } from './framework/reconcile/writes.ts';
 
 const maxCheckedKinds = 10;
 

@@ -3,11 +3,11 @@ import {
   bootstrapData,
   bootstrapTokenType,
   bootstrapTokenExpiryMs,
-} from '../apiserver/auth/authentication/bootstrap-token.js';
-import { controllerIdentity } from './framework/client.js';
-import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { remove } from './framework/reconcile/writes.js';
-import type { ControllerContext } from './framework/types.js';
+} from '../apiserver/auth/authentication/bootstrap-token.ts';
+import { controllerIdentity } from './framework/client.ts';
+import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import { remove } from './framework/reconcile/writes.ts';
+import type { ControllerContext } from './framework/types.ts';
 
 export const startBootstrapTokenCleaner = (context: ControllerContext): Promise<void> =>
   startReconciler(context, {

@@ -2,17 +2,17 @@
 // servers read the client CA bundle and the front proxy settings. Each server merges in its own
 // values. Expired and retired CA certificates are removed.
 import { X509Certificate } from 'node:crypto';
-import { getStringMap } from '../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { pemBlocks } from '../apiserver/apimachinery/pem.js';
-import type { Incremental } from '../apiserver/apimachinery/incremental.js';
-import { caCommonName, frontProxyCaName } from '../apiserver/pki/pki.js';
-import { runIncrementally } from '../runtime/scheduler/yield.js';
-import type { ControllerContext } from './framework/types.js';
-import { loopbackIdentity } from './framework/client.js';
-import { update } from './framework/reconcile/writes.js';
-import { ensurePerNamespace } from './namespace/ensure-per-namespace.js';
+import { getStringMap } from '../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import { pemBlocks } from '../apiserver/apimachinery/pem.ts';
+import type { Incremental } from '../apiserver/apimachinery/incremental.ts';
+import { caCommonName, frontProxyCaName } from '../apiserver/pki/pki.ts';
+import { runIncrementally } from '../runtime/scheduler/yield.ts';
+import type { ControllerContext } from './framework/types.ts';
+import { loopbackIdentity } from './framework/client.ts';
+import { update } from './framework/reconcile/writes.ts';
+import { ensurePerNamespace } from './namespace/ensure-per-namespace.ts';
 
 type Data = Readonly<Record<string, string>>;
 

@@ -1,16 +1,16 @@
 // Sets the rules of each ClusterRole that has an aggregationRule to the deduplicated rules of the
 // ClusterRoles that it selects, ordered by selector and then by role name. Equivalent to
 // kube-controller-manager's clusterrole-aggregation-controller.
-import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
-import { equalJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../apiserver/apimachinery/selectors/label-selector.js';
-import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.js';
-import type { StoredEntry } from '../apiserver/storage/cache/entry.js';
-import { controllerIdentity } from './framework/client.js';
-import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { apply } from './framework/reconcile/writes.js';
-import type { ControllerContext } from './framework/types.js';
+import { yieldBeforeItem } from '../runtime/scheduler/yield.ts';
+import { equalJson, stringifyJson } from '../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../apiserver/apimachinery/selectors/label-selector.ts';
+import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.ts';
+import type { StoredEntry } from '../apiserver/storage/cache/entry.ts';
+import { controllerIdentity } from './framework/client.ts';
+import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import { apply } from './framework/reconcile/writes.ts';
+import type { ControllerContext } from './framework/types.ts';
 
 export const roleAggregationControllerName = 'clusterrole-aggregation-controller';
 

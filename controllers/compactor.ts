@@ -2,11 +2,11 @@
 // revision of the previous round. Older watches and continue tokens then get 410 Gone. API servers
 // that share a store coordinate through `compact_rev_key`: the one that increments the key's
 // version performs the round.
-import { encodeUtf8 } from '../runtime/text/utf8.js';
-import { StoreError, type KeyValueStore, type Revision } from '../store/index.js';
-import { isStoreFull } from '../apiserver/storage/store-errors.js';
-import { stopOnAbort } from './framework/leader-election.js';
-import type { ControllerContext } from './framework/types.js';
+import { encodeUtf8 } from '../runtime/text/utf8.ts';
+import { StoreError, type KeyValueStore, type Revision } from '../store/index.ts';
+import { isStoreFull } from '../apiserver/storage/store-errors.ts';
+import { stopOnAbort } from './framework/leader-election.ts';
+import type { ControllerContext } from './framework/types.ts';
 
 export const defaultCompactionIntervalMs = 5 * 60_000;
 

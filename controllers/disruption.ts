@@ -1,6 +1,6 @@
 // The disruption controller. It keeps the status of PodDisruptionBudgets, which evictions spend.
-import { keyOf } from '../apiserver/apimachinery/object-key.js';
-import { selectorOf, type ClusterView } from './framework/reconcile/object-cache.js';
+import { keyOf } from '../apiserver/apimachinery/object-key.ts';
+import { selectorOf, type ClusterView } from './framework/reconcile/object-cache.ts';
 import {
   controllerOf,
   isPodReady,
@@ -8,7 +8,7 @@ import {
   withCondition,
   type Objects,
   type Pod,
-} from '../apiserver/kinds/objects.js';
+} from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -18,10 +18,10 @@ import {
   type Event,
   type ReconcileContext,
   type Result,
-} from './framework/reconcile/reconciler.js';
-import { updateStatus } from './framework/reconcile/writes.js';
-import { resolveCount } from './workloads/pods.js';
-import { findScalable, scalableKinds } from './workloads/scalable.js';
+} from './framework/reconcile/reconciler.ts';
+import { updateStatus } from './framework/reconcile/writes.ts';
+import { resolveCount } from './workloads/pods.ts';
+import { findScalable, scalableKinds } from './workloads/scalable.ts';
 
 type Budget = Objects['PodDisruptionBudget'];
 

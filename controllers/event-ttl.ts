@@ -1,17 +1,17 @@
 // Deletes Events an hour, by default, after their last write. kube-apiserver uses etcd leases for
 // this. Here Events count against quotas while they exist, so they are deleted through the API like
 // other objects.
-import { getObjects, getString } from '../apiserver/apimachinery/field-accessors.js';
-import { ApiError } from '../apiserver/apimachinery/api-error.js';
-import { parseTime } from '../apiserver/apimachinery/time.js';
-import type { StoredEntry } from '../apiserver/storage/cache/entry.js';
-import type { ControllerContext } from './framework/types.js';
-import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
-import { inParallel } from '../runtime/concurrency/in-parallel.js';
-import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
-import { anyVersion } from './framework/controller-api.js';
-import { resourceFor } from './framework/listed-kinds.js';
-import { runPeriodically } from './framework/periodic.js';
+import { getObjects, getString } from '../apiserver/apimachinery/field-accessors.ts';
+import { ApiError } from '../apiserver/apimachinery/api-error.ts';
+import { parseTime } from '../apiserver/apimachinery/time.ts';
+import type { StoredEntry } from '../apiserver/storage/cache/entry.ts';
+import type { ControllerContext } from './framework/types.ts';
+import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.ts';
+import { inParallel } from '../runtime/concurrency/in-parallel.ts';
+import { yieldBeforeItem } from '../runtime/scheduler/yield.ts';
+import { anyVersion } from './framework/controller-api.ts';
+import { resourceFor } from './framework/listed-kinds.ts';
+import { runPeriodically } from './framework/periodic.ts';
 
 export const eventCleanerName = 'event-cleaner';
 export const eventTtlMs = 3600 * 1000;

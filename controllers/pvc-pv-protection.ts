@@ -2,17 +2,17 @@
 // VolumeAttributesClass, until the object is terminating and unused. A PVC is in use while a
 // scheduled Pod mounts it, a PV while it is bound, and a class while a PVC or PV names it.
 // Equivalent to kube-controller-manager's three protection controllers.
-import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
-import type { KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
-import { storageProtectionFinalizers } from '../apiserver/kinds/storage/protection-finalizers.js';
-import { getObject, getString } from '../apiserver/apimachinery/field-accessors.js';
-import type { InformerEvent } from '../apiserver/storage/informer.js';
-import { controllerIdentity } from './framework/client.js';
-import { resourceFor, type ListedKind } from './framework/listed-kinds.js';
-import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { addFinalizer, removeFinalizer } from './framework/reconcile/writes.js';
-import type { Controller, ControllerContext } from './framework/types.js';
-import { mountsClaim, startClaimUsage } from './pvc-usage.js';
+import { yieldBeforeItem } from '../runtime/scheduler/yield.ts';
+import type { KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.ts';
+import { storageProtectionFinalizers } from '../apiserver/kinds/storage/protection-finalizers.ts';
+import { getObject, getString } from '../apiserver/apimachinery/field-accessors.ts';
+import type { InformerEvent } from '../apiserver/storage/informer.ts';
+import { controllerIdentity } from './framework/client.ts';
+import { resourceFor, type ListedKind } from './framework/listed-kinds.ts';
+import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import { addFinalizer, removeFinalizer } from './framework/reconcile/writes.ts';
+import type { Controller, ControllerContext } from './framework/types.ts';
+import { mountsClaim, startClaimUsage } from './pvc-usage.ts';
 
 interface Protection {
   readonly name: string;

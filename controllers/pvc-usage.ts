@@ -1,15 +1,15 @@
 // Keeps the `Unused` condition of each bound PersistentVolumeClaim (KEP-5541). Its transition time
 // says since when no Pod has needed the claim. It is a part of the PVC protection controller.
-import { keyFor } from '../apiserver/apimachinery/object-key.js';
-import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
-import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
-import { withCondition, type Objects } from '../apiserver/kinds/objects.js';
-import type { InformerEvent } from '../apiserver/storage/informer.js';
-import type { Identity } from './framework/reconcile/reconciler.js';
-import { startReconciler, type Listers } from './framework/reconcile/start-reconciler.js';
-import { updateStatus } from './framework/reconcile/writes.js';
-import type { ControllerContext } from './framework/types.js';
+import { keyFor } from '../apiserver/apimachinery/object-key.ts';
+import { yieldBeforeItem } from '../runtime/scheduler/yield.ts';
+import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.ts';
+import { withCondition, type Objects } from '../apiserver/kinds/objects.ts';
+import type { InformerEvent } from '../apiserver/storage/informer.ts';
+import type { Identity } from './framework/reconcile/reconciler.ts';
+import { startReconciler, type Listers } from './framework/reconcile/start-reconciler.ts';
+import { updateStatus } from './framework/reconcile/writes.ts';
+import type { ControllerContext } from './framework/types.ts';
 
 type Claim = Objects['PersistentVolumeClaim'];
 

@@ -1,27 +1,27 @@
 // Restores missing rules and subjects of the default RBAC roles and bindings at each start, unless
 // their autoupdate annotation is false. Added rules and subjects are kept.
-import { keyFor } from '../apiserver/apimachinery/object-key.js';
-import { missingRules } from '../apiserver/auth/authorization/rbac/escalation-check.js';
-import { readRules } from '../apiserver/auth/authorization/rbac/policy-rule.js';
-import { rbacAutoUpdateAnnotation, defaultRbac } from '../apiserver/bootstrap/default-rbac.js';
-import { equalJson } from '../apiserver/apimachinery/json/json.js';
+import { keyFor } from '../apiserver/apimachinery/object-key.ts';
+import { missingRules } from '../apiserver/auth/authorization/rbac/escalation-check.ts';
+import { readRules } from '../apiserver/auth/authorization/rbac/policy-rule.ts';
+import { rbacAutoUpdateAnnotation, defaultRbac } from '../apiserver/bootstrap/default-rbac.ts';
+import { equalJson } from '../apiserver/apimachinery/json/json.ts';
 import {
   parseApiVersion,
   type Json,
   type KubeObject,
-} from '../apiserver/apimachinery/kube-object.js';
-import { apiServer } from '../apiserver/apimachinery/user-info.js';
-import { runIncrementally } from '../runtime/scheduler/yield.js';
-import type { ControllerContext } from './framework/types.js';
-import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
-import { WorkQueue } from '../runtime/concurrency/work-queue.js';
+} from '../apiserver/apimachinery/kube-object.ts';
+import { apiServer } from '../apiserver/apimachinery/user-info.ts';
+import { runIncrementally } from '../runtime/scheduler/yield.ts';
+import type { ControllerContext } from './framework/types.ts';
+import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.ts';
+import { WorkQueue } from '../runtime/concurrency/work-queue.ts';
 import {
   kubeletGroup,
   kubeletRoleBinding,
   kubeletSubject,
-} from '../apiserver/bootstrap/simulated-kubelet-binding.js';
-import { anyVersion } from './framework/controller-api.js';
-import { resourceFor } from './framework/listed-kinds.js';
+} from '../apiserver/bootstrap/simulated-kubelet-binding.ts';
+import { anyVersion } from './framework/controller-api.ts';
+import { resourceFor } from './framework/listed-kinds.ts';
 
 /**
  * Runs in the background. Startup need not wait, because an unmodified cluster has all defaults.

@@ -1,59 +1,59 @@
 // The controllers that run by default, and the function that starts them. README.md describes how
 // to add one.
 import { setMaxListeners } from 'node:events';
-import { systemNamespaces } from '../apiserver/bootstrap/bootstrap.js';
-import { asSeedTemplate } from '../apiserver/bootstrap/seed.js';
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { tokenControllerName, startTokenController } from './service-account/token-controller.js';
+import { systemNamespaces } from '../apiserver/bootstrap/bootstrap.ts';
+import { asSeedTemplate } from '../apiserver/bootstrap/seed.ts';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import { tokenControllerName, startTokenController } from './service-account/token-controller.ts';
 import {
   buildAuthenticationConfigMap,
   startClusterAuthenticationTrust,
-} from './cluster-authentication-trust.js';
-import { csrApproverName, startCsrApprover } from './certificates/csr-approver.js';
-import { csrCleanerName, startCsrCleaner } from './certificates/csr-cleaner.js';
-import { csrSignerName, startCsrSigner } from './certificates/csr-signer.js';
+} from './cluster-authentication-trust.ts';
+import { csrApproverName, startCsrApprover } from './certificates/csr-approver.ts';
+import { csrCleanerName, startCsrCleaner } from './certificates/csr-cleaner.ts';
+import { csrSignerName, startCsrSigner } from './certificates/csr-signer.ts';
 import {
   podCertificateCleanerName,
   startPodCertificateCleaner,
-} from './certificates/pod-certificate-cleaner.js';
+} from './certificates/pod-certificate-cleaner.ts';
 import {
   startTrustBundlePublisher,
   trustBundlePublisherName,
-} from './certificates/trust-bundle-publisher.js';
-import { startCompactor } from './compactor.js';
-import type { Controller, ControllerSettings } from './framework/types.js';
-import { startCrdControllers } from './crd/crd-controllers.js';
-import { eventCleanerName, startEventCleaner } from './event-ttl.js';
-import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.js';
+} from './certificates/trust-bundle-publisher.ts';
+import { startCompactor } from './compactor.ts';
+import type { Controller, ControllerSettings } from './framework/types.ts';
+import { startCrdControllers } from './crd/crd-controllers.ts';
+import { eventCleanerName, startEventCleaner } from './event-ttl.ts';
+import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.ts';
 import {
   garbageCollectorName,
   startGarbageCollector,
-} from './garbage-collector/garbage-collector.js';
-import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.js';
+} from './garbage-collector/garbage-collector.ts';
+import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.ts';
 import {
   defaultServiceAccount,
   startDefaultServiceAccounts,
-} from './service-account/default-service-account.js';
-import { startNamespaceDeletion } from './namespace/namespace-deletion.js';
-import { buildRootCaConfigMap, startRootCaPublisher } from './namespace/root-ca-publisher.js';
+} from './service-account/default-service-account.ts';
+import { startNamespaceDeletion } from './namespace/namespace-deletion.ts';
+import { buildRootCaConfigMap, startRootCaPublisher } from './namespace/root-ca-publisher.ts';
 import {
   legacyTokenCleanerName,
   startLegacyTokenCleaner,
-} from './service-account/legacy-token-cleaner.js';
-import { startAdmissionPolicyStatus } from './admission-policy-status.js';
-import { quotaControllerName, startResourceQuotas } from './resource-quota/resource-quotas.js';
-import { roleAggregationControllerName, startRoleAggregation } from './cluster-role-aggregation.js';
-import { serviceCidrControllerName, startServiceCidrs } from './service-cidrs.js';
-import { startServiceAllocationRepair } from './service-allocations.js';
-import { protectionControllers } from './pvc-pv-protection.js';
-import { startRbacReconciler } from './rbac-reconciler.js';
-import { startKubernetesService, startSystemNamespaces } from './system-objects.js';
-import { startBootstrapTokenCleaner } from './bootstrap-token-cleaner.js';
+} from './service-account/legacy-token-cleaner.ts';
+import { startAdmissionPolicyStatus } from './admission-policy-status.ts';
+import { quotaControllerName, startResourceQuotas } from './resource-quota/resource-quotas.ts';
+import { roleAggregationControllerName, startRoleAggregation } from './cluster-role-aggregation.ts';
+import { serviceCidrControllerName, startServiceCidrs } from './service-cidrs.ts';
+import { startServiceAllocationRepair } from './service-allocations.ts';
+import { protectionControllers } from './pvc-pv-protection.ts';
+import { startRbacReconciler } from './rbac-reconciler.ts';
+import { startKubernetesService, startSystemNamespaces } from './system-objects.ts';
+import { startBootstrapTokenCleaner } from './bootstrap-token-cleaner.ts';
 import {
   storageVersionMigratorName,
   startStorageMigrations,
-} from './storage-version-migration/storage-migration.js';
-import type { ControllerApi } from './framework/controller-api.js';
+} from './storage-version-migration/storage-migration.ts';
+import type { ControllerApi } from './framework/controller-api.ts';
 
 const inSystemNamespaces = (build: (namespace: string) => KubeObject): KubeObject[] =>
   systemNamespaces.map(({ metadata }) => build(metadata.name ?? ''));

@@ -2,10 +2,10 @@
 // loops. A client can delete an IPAddress, and another Service could then get the same IP. Each
 // leadership term starts with a full scan, because deletions are missed while there is no leader
 // and kube-apiserver records node ports in a different format.
-import { getObject, getString } from '../apiserver/apimachinery/field-accessors.js';
-import { listerFor, resourceFor } from './framework/listed-kinds.js';
-import type { ControllerContext } from './framework/types.js';
-import { WorkQueue } from '../runtime/concurrency/work-queue.js';
+import { getObject, getString } from '../apiserver/apimachinery/field-accessors.ts';
+import { listerFor, resourceFor } from './framework/listed-kinds.ts';
+import type { ControllerContext } from './framework/types.ts';
+import { WorkQueue } from '../runtime/concurrency/work-queue.ts';
 
 /** Resolves when every Service's allocations exist. */
 export async function startServiceAllocationRepair(context: ControllerContext): Promise<void> {

@@ -1,20 +1,20 @@
 // Marks each ServiceCIDR Ready, and holds its finalizer until every IPAddress in it is deleted or
 // covered by another ServiceCIDR (KEP-1880). Equivalent to kube-controller-manager's
 // service-cidr-controller.
-import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
-import { parseCidr } from '../apiserver/apimachinery/ip.js';
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { setCondition, type Condition } from '../apiserver/crd/conditions.js';
-import { AddressRange } from '../apiserver/kinds/core/service/allocator-ranges.js';
-import { ipAllocatorName } from '../apiserver/kinds/core/service/cidrs.js';
-import { serviceCidrFinalizer } from '../apiserver/kinds/networking/service-cidr.js';
-import { getStrings } from '../apiserver/apimachinery/field-accessors.js';
-import type { StoredEntry } from '../apiserver/storage/cache/entry.js';
-import { controllerIdentity, whileUnchanged } from './framework/client.js';
-import { resourceFor } from './framework/listed-kinds.js';
-import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { addFinalizer, removeFinalizer, updateCopy } from './framework/reconcile/writes.js';
-import type { ControllerContext } from './framework/types.js';
+import { yieldBeforeItem } from '../runtime/scheduler/yield.ts';
+import { parseCidr } from '../apiserver/apimachinery/ip.ts';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import { setCondition, type Condition } from '../apiserver/crd/conditions.ts';
+import { AddressRange } from '../apiserver/kinds/core/service/allocator-ranges.ts';
+import { ipAllocatorName } from '../apiserver/kinds/core/service/cidrs.ts';
+import { serviceCidrFinalizer } from '../apiserver/kinds/networking/service-cidr.ts';
+import { getStrings } from '../apiserver/apimachinery/field-accessors.ts';
+import type { StoredEntry } from '../apiserver/storage/cache/entry.ts';
+import { controllerIdentity, whileUnchanged } from './framework/client.ts';
+import { resourceFor } from './framework/listed-kinds.ts';
+import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import { addFinalizer, removeFinalizer, updateCopy } from './framework/reconcile/writes.ts';
+import type { ControllerContext } from './framework/types.ts';
 
 export const serviceCidrControllerName = 'service-cidr-controller';
 

@@ -1,8 +1,8 @@
 // Recreates the `kubernetes` Service, its endpoints and the system namespaces if they are deleted,
 // at the same intervals as kube-apiserver.
-import { systemNamespaces } from '../apiserver/bootstrap/bootstrap.js';
-import type { ControllerContext } from './framework/types.js';
-import { runPeriodically } from './framework/periodic.js';
+import { systemNamespaces } from '../apiserver/bootstrap/bootstrap.ts';
+import type { ControllerContext } from './framework/types.ts';
+import { runPeriodically } from './framework/periodic.ts';
 
 const serviceIntervalMs = 10_000;
 const namespacesIntervalMs = 60_000;

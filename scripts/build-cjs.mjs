@@ -8,7 +8,7 @@ import { entryPoints, fromRoot, root } from './project.mjs';
 /** @type {((path: string) => Record<string, object>) & Pick<NodeJS.Require, 'resolve'>} */
 const require = createRequire(import.meta.url);
 
-/** @typedef {typeof import('../cli/command-table.js')} CommandTable */
+/** @typedef {typeof import('../cli/command-table.ts')} CommandTable */
 
 const outdir = 'dist/bundle/commonjs';
 /** esbuild requires an external file by its path from `outdir`. */

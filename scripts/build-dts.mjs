@@ -11,7 +11,7 @@ import { entryPoints, fromRoot, readJson } from './project.mjs';
 
 /** @import { SourceFile, TypeChecker } from 'typescript' */
 /** @typedef {typeof import('typescript')} TypeScript */
-/** @typedef {typeof import('../cluster/flags/library-options.js')} OptionsModule */
+/** @typedef {typeof import('../cluster/flags/library-options.ts')} OptionsModule */
 
 const optionsFile = 'cluster/flags/library-options.ts';
 const builtInTypesFile = 'schemas/built-in-types.d.ts';

@@ -7,7 +7,7 @@ import { bundleToString, importString } from './esbuild.mjs';
 import { glossary } from './lesson-glossary.mjs';
 import { fromRoot } from './project.mjs';
 
-/** @typedef {typeof import('../console/lessons/lessons.js')} LessonsModule */
+/** @typedef {typeof import('../console/lessons/lessons.ts')} LessonsModule */
 /** @typedef {LessonsModule['lessons'][number]} Lesson */
 
 const directory = fromRoot('docs/lessons');
@@ -17,12 +17,12 @@ const { lessons, lessonAfter, lessonFragment, lessonsBySubject, numberOf, slugOf
 /** Returns a name such as `1-what-is-stored.md`. */
 const fileNameOf = (/** @type {Lesson} */ lesson) => `${numberOf(lesson)}-${slugOf(lesson)}.md`;
 
-const { secondTerminalHint } = /** @type {typeof import('../console/lessons/lesson.js')} */ (
+const { secondTerminalHint } = /** @type {typeof import('../console/lessons/lesson.ts')} */ (
   await importString(bundleToString('console/lessons/lesson.ts'))
 );
 
 const { experimentTitles } =
-  /** @type {typeof import('../console/lessons/experiment-titles.js')} */ (
+  /** @type {typeof import('../console/lessons/experiment-titles.ts')} */ (
     await importString(bundleToString('console/lessons/experiment-titles.ts'))
   );
 
@@ -79,7 +79,7 @@ function formatLesson(lesson) {
   ].join('\n\n');
 }
 
-const { challenges } = /** @type {typeof import('../console/lessons/challenges/challenges.js')} */ (
+const { challenges } = /** @type {typeof import('../console/lessons/challenges/challenges.ts')} */ (
   await importString(bundleToString('console/lessons/challenges/challenges.ts'))
 );
 

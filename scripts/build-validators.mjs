@@ -7,7 +7,7 @@ import { transformSync } from 'esbuild';
 import { bundleToString, importString } from './esbuild.mjs';
 import { fromRoot, readJson } from './project.mjs';
 
-/** @typedef {typeof import('../apiserver/schema/compile-validators.js')} Compiler */
+/** @typedef {typeof import('../apiserver/schema/compile-validators.ts')} Compiler */
 /** @typedef {{ definitions: Parameters<Compiler['compileChecks']>[0] }} Schemas */
 
 export async function buildValidators() {

@@ -13,7 +13,7 @@ const importBuilt = (path) =>
 
 async function faultsPage() {
   const { referencePage } =
-    /** @type {typeof import('../checkers/test-controller/report/reference.js')} */ (
+    /** @type {typeof import('../checkers/test-controller/report/reference.ts')} */ (
       await importBuilt('report/reference.js')
     );
   return referencePage;
@@ -21,7 +21,7 @@ async function faultsPage() {
 
 async function faultNameType() {
   const { faultNames } =
-    /** @type {typeof import('../checkers/test-controller/faults/selection.js')} */ (
+    /** @type {typeof import('../checkers/test-controller/faults/selection.ts')} */ (
       await importBuilt('faults/selection.js')
     );
   return [

@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import { fromRoot } from './project.mjs';
 
-/** @type {typeof import('../apiserver/releases/gates.js')} */
+/** @type {typeof import('../apiserver/releases/gates.ts')} */
 // oxlint-disable-next-line typescript/no-unsafe-assignment -- The line above has the type.
 const { gates } = await import(pathToFileURL(fromRoot('dist/apiserver/releases/gates.js')).href);
 

@@ -2,11 +2,11 @@
 import { pathToFileURL } from 'node:url';
 import { fromRoot } from './project.mjs';
 
-/** @typedef {import('../checkers/validate/code-examples.js').CodeExample} CodeExample */
+/** @typedef {import('../checkers/validate/code-examples.ts').CodeExample} CodeExample */
 
 /**
  * @type {(path: string) => Promise<{
- *   diagnosticCodes: Record<string, import('../client/diagnostics/codes.js').CodeDescription>,
+ *   diagnosticCodes: Record<string, import('../client/diagnostics/codes.ts').CodeDescription>,
  *   codeExamples: Record<string, CodeExample>,
  *   sharedMistakes: { rule: string, code: string, summary: string }[],
  * }>}

@@ -1,25 +1,25 @@
 // Runs the simulated controllers for one leadership term. They share one cache of parsed objects,
 // one Event recorder and the simulated clock, and each has its own Runner.
-import type { WatchCause } from '../store/index.js';
-import { forbidden, type ApiError } from '../apiserver/apimachinery/api-error.js';
-import type { ControllerApi } from '../controllers/framework/controller-api.js';
-import { stopOnAbort } from '../controllers/framework/leader-election.js';
-import { EventRecorder } from '../client/controller/event-recorder.js';
-import { ObjectCache, type ClusterView } from '../controllers/framework/reconcile/object-cache.js';
-import type { Kind, Observed } from '../apiserver/kinds/objects.js';
-import type { Identity, Reconciler, Watch } from '../controllers/framework/reconcile/reconciler.js';
+import type { WatchCause } from '../store/index.ts';
+import { forbidden, type ApiError } from '../apiserver/apimachinery/api-error.ts';
+import type { ControllerApi } from '../controllers/framework/controller-api.ts';
+import { stopOnAbort } from '../controllers/framework/leader-election.ts';
+import { EventRecorder } from '../client/controller/event-recorder.ts';
+import { ObjectCache, type ClusterView } from '../controllers/framework/reconcile/object-cache.ts';
+import type { Kind, Observed } from '../apiserver/kinds/objects.ts';
+import type { Identity, Reconciler, Watch } from '../controllers/framework/reconcile/reconciler.ts';
 import {
   ClientCache,
   Runner,
   sendWithinBudget,
   type RunnerClock,
-} from '../controllers/framework/reconcile/runner.js';
+} from '../controllers/framework/reconcile/runner.ts';
 import {
   observedKinds,
   startSharedInformers,
-} from '../controllers/framework/reconcile/shared-informers.js';
-import type { SimulatedClock } from '../controllers/framework/reconcile/simulated-clock.js';
-import type { Write } from '../controllers/framework/reconcile/writes.js';
+} from '../controllers/framework/reconcile/shared-informers.ts';
+import type { SimulatedClock } from '../controllers/framework/reconcile/simulated-clock.ts';
+import type { Write } from '../controllers/framework/reconcile/writes.ts';
 
 /** Reconcilers create no Pod while the cluster has this many, which bounds the server's memory. */
 const maxPods = 20_000;

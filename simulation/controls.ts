@@ -1,16 +1,16 @@
 // The changes that the library makes to simulated Pods and Nodes. Each is an ordinary API write, so
 // it survives a restart and `reset()` undoes it.
-import { InputError } from '../runtime/options/fields.js';
-import { badRequest } from '../apiserver/apimachinery/api-error.js';
-import type { LocalClient, ObjectRef } from '../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../apiserver/apimachinery/time.js';
-import { isPodFinished, type Node, type Pod } from '../apiserver/kinds/objects.js';
-import { parseBehavior, parseFailure } from './behaviors/parse.js';
-import { overrideAnnotation, planPod } from './behaviors/plan.js';
-import type { PodBehavior, PodFailure } from './behaviors/types.js';
-import { failedStatus } from './kubelet/pod-status.js';
-import { isSimulatedNode, stoppedAnnotation } from './nodes.js';
-import type { SimulationSettings } from './settings.js';
+import { InputError } from '../runtime/options/fields.ts';
+import { badRequest } from '../apiserver/apimachinery/api-error.ts';
+import type { LocalClient, ObjectRef } from '../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../apiserver/apimachinery/time.ts';
+import { isPodFinished, type Node, type Pod } from '../apiserver/kinds/objects.ts';
+import { parseBehavior, parseFailure } from './behaviors/parse.ts';
+import { overrideAnnotation, planPod } from './behaviors/plan.ts';
+import type { PodBehavior, PodFailure } from './behaviors/types.ts';
+import { failedStatus } from './kubelet/pod-status.ts';
+import { isSimulatedNode, stoppedAnnotation } from './nodes.ts';
+import type { SimulationSettings } from './settings.ts';
 
 export interface ControlsDeps {
   readonly client: LocalClient;

@@ -1,25 +1,25 @@
 // Serves metrics.k8s.io from the behaviors of Pods. A request reads the Pods or Nodes through the
 // usual verbs, so selectors and paging work, and a server that does not lead can answer too.
-import { getOrCompute } from '../runtime/collections/collections.js';
-import { encodeUtf8, decodeUtf8 } from '../runtime/text/utf8.js';
-import { notFound } from '../apiserver/apimachinery/api-error.js';
-import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../apiserver/apimachinery/kube-object.js';
-import { formatQuantity } from '../apiserver/apimachinery/quantity.js';
-import type { SchemaNode } from '../apiserver/apimachinery/schema-node.js';
-import { formatTime } from '../apiserver/apimachinery/time.js';
-import type { Node, Observed, Pod } from '../apiserver/kinds/objects.js';
-import type { Resource } from '../apiserver/kinds/resource.js';
+import { getOrCompute } from '../runtime/collections/collections.ts';
+import { encodeUtf8, decodeUtf8 } from '../runtime/text/utf8.ts';
+import { notFound } from '../apiserver/apimachinery/api-error.ts';
+import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.ts';
+import type { JsonObject } from '../apiserver/apimachinery/kube-object.ts';
+import { formatQuantity } from '../apiserver/apimachinery/quantity.ts';
+import type { SchemaNode } from '../apiserver/apimachinery/schema-node.ts';
+import { formatTime } from '../apiserver/apimachinery/time.ts';
+import type { Node, Observed, Pod } from '../apiserver/kinds/objects.ts';
+import type { Resource } from '../apiserver/kinds/resource.ts';
 import {
   withRequestChanges,
   type RestReply,
   type RestRequest,
-} from '../apiserver/rest/rest-request.js';
-import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
-import type { ContainerUsage } from './kubelet/usage.js';
-import { isKubeletRunning } from './nodes.js';
-import type { SimulationSettings } from './settings.js';
-import { anyVersion, type ControllerApi } from '../controllers/framework/controller-api.js';
+} from '../apiserver/rest/rest-request.ts';
+import { yieldBeforeItem } from '../runtime/scheduler/yield.ts';
+import type { ContainerUsage } from './kubelet/usage.ts';
+import { isKubeletRunning } from './nodes.ts';
+import type { SimulationSettings } from './settings.ts';
+import { anyVersion, type ControllerApi } from '../controllers/framework/controller-api.ts';
 
 const group = 'metrics.k8s.io';
 

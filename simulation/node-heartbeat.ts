@@ -1,14 +1,14 @@
 // The kubelet's work on its own Node: it reports the Node's status and renews its Lease.
-import { formatMicroTime } from '../apiserver/apimachinery/time.js';
-import { findCondition, withCondition, type Node } from '../apiserver/kinds/objects.js';
+import { formatMicroTime } from '../apiserver/apimachinery/time.ts';
+import { findCondition, withCondition, type Node } from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
   type ReconcileContext,
   type Reconciler,
   type Result,
-} from '../controllers/framework/reconcile/reconciler.js';
-import { create, remove, update, updateStatus } from '../controllers/framework/reconcile/writes.js';
+} from '../controllers/framework/reconcile/reconciler.ts';
+import { create, remove, update, updateStatus } from '../controllers/framework/reconcile/writes.ts';
 import {
   healthyConditions,
   indexAnnotation,
@@ -17,8 +17,8 @@ import {
   isSimulatedNode,
   kubeletIdentity,
   nodeNameAt,
-} from './nodes.js';
-import type { Release } from '../apiserver/releases/release.js';
+} from './nodes.ts';
+import type { Release } from '../apiserver/releases/release.ts';
 
 export const leaseNamespace = 'kube-node-lease';
 const leaseDurationSeconds = 40;

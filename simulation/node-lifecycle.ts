@@ -1,15 +1,15 @@
 // The node lifecycle controller. It marks a stopped Node and its Pods as not ready, without the
 // grace period of a real cluster, and keeps the taints of every Node in line with its conditions.
-import { findCondition, isPodReady, withCondition, type Node } from '../apiserver/kinds/objects.js';
+import { findCondition, isPodReady, withCondition, type Node } from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
   warningEvent,
   type ReconcileContext,
   type Result,
-} from '../controllers/framework/reconcile/reconciler.js';
-import { update, updateStatus, type Write } from '../controllers/framework/reconcile/writes.js';
-import { healthyConditions, isKubeletRunning, isSimulatedNode } from './nodes.js';
+} from '../controllers/framework/reconcile/reconciler.ts';
+import { update, updateStatus, type Write } from '../controllers/framework/reconcile/writes.ts';
+import { healthyConditions, isKubeletRunning, isSimulatedNode } from './nodes.ts';
 
 const hasCondition = (type: string, status: string) => (node: Node) =>
   findCondition(node.status.conditions, type)?.status === status;

@@ -1,11 +1,11 @@
 // The simulated Nodes: their initial objects, addresses and kubelet identity.
-import type { JsonObject, KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { authenticatedGroup } from '../apiserver/apimachinery/user-info.js';
-import type { Node } from '../apiserver/kinds/objects.js';
-import type { Identity } from '../controllers/framework/reconcile/reconciler.js';
-import { gitVersionOf } from '../apiserver/http/endpoints/version.js';
-import { kubeletGroup } from '../apiserver/bootstrap/simulated-kubelet-binding.js';
-import { defaultRelease, type Release } from '../apiserver/releases/release.js';
+import type { JsonObject, KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import { authenticatedGroup } from '../apiserver/apimachinery/user-info.ts';
+import type { Node } from '../apiserver/kinds/objects.ts';
+import type { Identity } from '../controllers/framework/reconcile/reconciler.ts';
+import { gitVersionOf } from '../apiserver/http/endpoints/version.ts';
+import { kubeletGroup } from '../apiserver/bootstrap/simulated-kubelet-binding.ts';
+import { defaultRelease, type Release } from '../apiserver/releases/release.ts';
 
 /** The simulated kubelet manages every Node on which this label is "true". */
 export const simulatedLabel = 'frontdesk.test/simulated';

@@ -1,7 +1,7 @@
 // Removes Pods from Nodes that cannot run them, which are Nodes with a NoExecute taint and deleted
 // Nodes, and ends the terminating Pods that no kubelet will end.
-import { keyOf } from '../apiserver/apimachinery/object-key.js';
-import { tolerates } from '../controllers/framework/reconcile/node-matching.js';
+import { keyOf } from '../apiserver/apimachinery/object-key.ts';
+import { tolerates } from '../controllers/framework/reconcile/node-matching.ts';
 import {
   findCondition,
   isPodFinished,
@@ -9,16 +9,16 @@ import {
   withCondition,
   type Node,
   type Pod,
-} from '../apiserver/kinds/objects.js';
+} from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
   watch,
   watchChanges,
   type Reconciler,
-} from '../controllers/framework/reconcile/reconciler.js';
-import { patch, remove, type Write } from '../controllers/framework/reconcile/writes.js';
-import { isSimulatedNode } from './nodes.js';
+} from '../controllers/framework/reconcile/reconciler.ts';
+import { patch, remove, type Write } from '../controllers/framework/reconcile/writes.ts';
+import { isSimulatedNode } from './nodes.ts';
 
 type Taint = NonNullable<Node['spec']['taints']>[number];
 

@@ -1,41 +1,41 @@
 // The controllers that run when --simulated-nodes is above 0. To add one, add a row here.
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import type { Reconciler } from '../controllers/framework/reconcile/reconciler.js';
-import { daemonSetController } from '../controllers/workloads/daemon-set/daemon-set.js';
-import { deploymentController } from '../controllers/workloads/deployment/deployment.js';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import type { Reconciler } from '../controllers/framework/reconcile/reconciler.ts';
+import { daemonSetController } from '../controllers/workloads/daemon-set/daemon-set.ts';
+import { deploymentController } from '../controllers/workloads/deployment/deployment.ts';
 import {
   replicaSetController,
   replicationController,
-} from '../controllers/workloads/replica-set.js';
-import { statefulSetController } from '../controllers/workloads/stateful-set/stateful-set.js';
-import { createAutoscaler } from '../controllers/autoscaler/autoscaler.js';
-import { disruptionController } from '../controllers/disruption.js';
-import { endpointSliceController } from '../controllers/endpoints/endpoint-slices.js';
-import { createEndpointsController } from '../controllers/endpoints/endpoints.js';
-import { claimBinder, volumeReleaser } from '../controllers/volumes/binder.js';
-import { ephemeralVolumeController } from '../controllers/volumes/ephemeral.js';
-import { cronJobController } from '../controllers/workloads/cron-job/cron-job.js';
+} from '../controllers/workloads/replica-set.ts';
+import { statefulSetController } from '../controllers/workloads/stateful-set/stateful-set.ts';
+import { createAutoscaler } from '../controllers/autoscaler/autoscaler.ts';
+import { disruptionController } from '../controllers/disruption.ts';
+import { endpointSliceController } from '../controllers/endpoints/endpoint-slices.ts';
+import { createEndpointsController } from '../controllers/endpoints/endpoints.ts';
+import { claimBinder, volumeReleaser } from '../controllers/volumes/binder.ts';
+import { ephemeralVolumeController } from '../controllers/volumes/ephemeral.ts';
+import { cronJobController } from '../controllers/workloads/cron-job/cron-job.ts';
 import {
   jobController,
   jobFinalizerRemover,
   ttlAfterFinishedController,
-} from '../controllers/workloads/job/job.js';
-import { ingressController, ingressSeeds, loadBalancerController } from './cloud/load-balancers.js';
-import { createProvisioner, provisionerSeeds, volumeDeleter } from './cloud/provisioner.js';
-import { createKubelet } from './kubelet/kubelet.js';
+} from '../controllers/workloads/job/job.ts';
+import { ingressController, ingressSeeds, loadBalancerController } from './cloud/load-balancers.ts';
+import { createProvisioner, provisionerSeeds, volumeDeleter } from './cloud/provisioner.ts';
+import { createKubelet } from './kubelet/kubelet.ts';
 import {
   createSurplusNodeRemover,
   nodeLeaseRenewer,
   createNodeStatusReporter,
-} from './node-heartbeat.js';
-import { nodeLifecycleController } from './node-lifecycle.js';
+} from './node-heartbeat.ts';
+import { nodeLifecycleController } from './node-lifecycle.ts';
 import {
   createPodGarbageCollector,
   createTaintEvictionController,
   unscheduledPodCollector,
-} from './pod-eviction.js';
-import { createScheduler } from './scheduler/scheduler.js';
-import type { SimulationSettings } from './settings.js';
+} from './pod-eviction.ts';
+import { createScheduler } from './scheduler/scheduler.ts';
+import type { SimulationSettings } from './settings.ts';
 
 export interface SimulatedController {
   /** The name used in --controllers. Several rows can share one. */

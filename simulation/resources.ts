@@ -4,13 +4,13 @@ import {
   quantityMilliValue,
   quantityValue,
   type Quantity,
-} from '../apiserver/apimachinery/quantity.js';
-import type { Node, Pod } from '../apiserver/kinds/objects.js';
+} from '../apiserver/apimachinery/quantity.ts';
+import type { Node, Pod } from '../apiserver/kinds/objects.ts';
 import {
   effectivePodResources,
   podQuotaUsage,
-} from '../apiserver/kinds/core/pod/effective-resources.js';
-import { quantityEntries } from '../apiserver/kinds/validation/quantities.js';
+} from '../apiserver/kinds/core/pod/effective-resources.ts';
+import { quantityEntries } from '../apiserver/kinds/validation/quantities.ts';
 
 export type Amounts = ReadonlyMap<string, number>;
 

@@ -1,9 +1,9 @@
 // The settings that simulated controllers receive.
-import type { Pod } from '../apiserver/kinds/objects.js';
-import type { BehaviorSources } from './behaviors/plan.js';
-import type { PodMemory } from './kubelet/sync-context.js';
-import type { ContainerUsage } from './kubelet/usage.js';
-import type { Release } from '../apiserver/releases/release.js';
+import type { Pod } from '../apiserver/kinds/objects.ts';
+import type { BehaviorSources } from './behaviors/plan.ts';
+import type { PodMemory } from './kubelet/sync-context.ts';
+import type { ContainerUsage } from './kubelet/usage.ts';
+import type { Release } from '../apiserver/releases/release.ts';
 
 export interface SimulationSettings {
   readonly nodeCount: number;

@@ -1,27 +1,27 @@
 // The entry point of simulated workloads, which is loaded only if --simulated-nodes is above 0. It
 // runs the simulated controllers while this server leads, and owns the simulated clock.
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../apiserver/apimachinery/time.js';
-import { runWhileLeader, type Leadership } from '../controllers/framework/leader-election.js';
-import type { ClusterView } from '../controllers/framework/reconcile/object-cache.js';
-import { SimulatedClock, type Timer } from '../controllers/framework/reconcile/simulated-clock.js';
-import type { Clock } from '../runtime/time/clock.js';
-import { podBehaviorAdmission } from './behaviors/admission.js';
-import { Controls } from './controls.js';
-import { connectToPod, type ExecScriptSource } from './kubelet/connect.js';
-import { podUsage } from './kubelet/usage.js';
-import { readMetrics, registerMetricsApi, type ReadObjects } from './metrics-api.js';
-import { buildNode } from './nodes.js';
-import type { SimulatedController } from './registry.js';
-import type { SimulationSettings } from './settings.js';
-import { kubeletRoleBinding } from '../apiserver/bootstrap/simulated-kubelet-binding.js';
-import { ControllerManager, type ControllerManagerDeps } from './controller-manager.js';
-import type { ControllerApi } from '../controllers/framework/controller-api.js';
-import type { RestReply, RestRequest } from '../apiserver/rest/rest-request.js';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../apiserver/apimachinery/time.ts';
+import { runWhileLeader, type Leadership } from '../controllers/framework/leader-election.ts';
+import type { ClusterView } from '../controllers/framework/reconcile/object-cache.ts';
+import { SimulatedClock, type Timer } from '../controllers/framework/reconcile/simulated-clock.ts';
+import type { Clock } from '../runtime/time/clock.ts';
+import { podBehaviorAdmission } from './behaviors/admission.ts';
+import { Controls } from './controls.ts';
+import { connectToPod, type ExecScriptSource } from './kubelet/connect.ts';
+import { podUsage } from './kubelet/usage.ts';
+import { readMetrics, registerMetricsApi, type ReadObjects } from './metrics-api.ts';
+import { buildNode } from './nodes.ts';
+import type { SimulatedController } from './registry.ts';
+import type { SimulationSettings } from './settings.ts';
+import { kubeletRoleBinding } from '../apiserver/bootstrap/simulated-kubelet-binding.ts';
+import { ControllerManager, type ControllerManagerDeps } from './controller-manager.ts';
+import type { ControllerApi } from '../controllers/framework/controller-api.ts';
+import type { RestReply, RestRequest } from '../apiserver/rest/rest-request.ts';
 
-export { parseBehaviorFile, parseRules } from './behaviors/parse.js';
-export { simulatedControllers } from './registry.js';
+export { parseBehaviorFile, parseRules } from './behaviors/parse.ts';
+export { simulatedControllers } from './registry.ts';
 
 export interface SimulationDeps extends Pick<ControllerManagerDeps, 'api' | 'signal' | 'report'> {
   readonly leadership: Leadership;

@@ -1,6 +1,6 @@
 // The metric of a store's alarms, which a member and a client of an external etcd both report.
-import { metric, type MetricFamily } from '../runtime/metrics/metrics.js';
-import type { AlarmType } from './kv.js';
+import { metric, type MetricFamily } from '../runtime/metrics/metrics.ts';
+import type { AlarmType } from './kv.ts';
 
 export function alarmMetric(isActive: (alarm: AlarmType) => boolean): MetricFamily {
   const lines = (['nospace', 'corrupt'] as const).map((alarm) => ({

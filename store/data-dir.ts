@@ -1,10 +1,10 @@
 // Creates and locks a member's data directory, so that only one process uses it at a time.
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { syncIfPossible, syncTreeIfPossible } from '../runtime/files/sync-path.js';
-import { lockDirectory } from './data-dir-lock.js';
+import { syncIfPossible, syncTreeIfPossible } from '../runtime/files/sync-path.ts';
+import { lockDirectory } from './data-dir-lock.ts';
 
-export { isLockFile } from './data-dir-lock.js';
+export { isLockFile } from './data-dir-lock.ts';
 
 export class DataDirError extends Error {
   constructor(message: string, cause?: unknown) {

@@ -1,6 +1,6 @@
 // The errors that the store reports, with etcd's messages and gRPC status codes. etcd clients match
 // on the message, so it must equal the one in etcd v3.6 rpctypes.
-import { errorMessage } from '../runtime/text/error-message.js';
+import { errorMessage } from '../runtime/text/error-message.ts';
 
 /** Maps each error code to its gRPC status and etcd message. */
 const table = {

@@ -2,29 +2,29 @@
 // the JSON gateway, health and metrics. Metrics URLs serve only health and metrics. This module is
 // loaded lazily, when URLs are served.
 import { Http2ServerRequest } from 'node:http2';
-import { clientSocketOf } from './etcd-server/authority-repair-stream.js';
-import { Gateway } from './etcd-server/http/gateway.js';
-import { httpHandler } from './etcd-server/http/handler.js';
-import { startHttpOnlyServer } from './etcd-server/http/metrics-server.js';
-import { EtcdMetrics } from './etcd-server/metrics.js';
+import { clientSocketOf } from './etcd-server/authority-repair-stream.ts';
+import { Gateway } from './etcd-server/http/gateway.ts';
+import { httpHandler } from './etcd-server/http/handler.ts';
+import { startHttpOnlyServer } from './etcd-server/http/metrics-server.ts';
+import { EtcdMetrics } from './etcd-server/metrics.ts';
 import {
   etcdServices,
   getMaxRequestBytes,
   startEtcdServer,
   type EtcdServer,
   type EtcdServerOptions,
-} from './etcd-server/server.js';
-import { electionService } from './etcd-server/services/election-service.js';
-import { lockService } from './etcd-server/services/lock-service.js';
-import type { HttpHandler } from './etcd-server/grpc-http-mux.js';
-import { defaultStallTimeoutMs } from '../runtime/net/stalled-client.js';
-import { clusterVersion, etcdVersion } from './etcd-server/version.js';
-import { measureLoopDelay } from '../runtime/metrics/event-loop-monitor.js';
-import { metric, type MetricFamily } from '../runtime/metrics/metrics.js';
-import type { MemberApi } from './member-api.js';
-import { Memory } from '../runtime/memory/memory.js';
+} from './etcd-server/server.ts';
+import { electionService } from './etcd-server/services/election-service.ts';
+import { lockService } from './etcd-server/services/lock-service.ts';
+import type { HttpHandler } from './etcd-server/grpc-http-mux.ts';
+import { defaultStallTimeoutMs } from '../runtime/net/stalled-client.ts';
+import { clusterVersion, etcdVersion } from './etcd-server/version.ts';
+import { measureLoopDelay } from '../runtime/metrics/event-loop-monitor.ts';
+import { metric, type MetricFamily } from '../runtime/metrics/metrics.ts';
+import type { MemberApi } from './member-api.ts';
+import { Memory } from '../runtime/memory/memory.ts';
 
-export type { EtcdServer } from './etcd-server/server.js';
+export type { EtcdServer } from './etcd-server/server.ts';
 
 export interface EtcdApiOptions extends Omit<
   EtcdServerOptions,

@@ -1,9 +1,9 @@
 // Fault injection for a member: breakpoints that hold a write, a slow disk, a low quota, network
 // partitions and forced elections. It is optional. While a write is held, `requestClock` stops, so
 // that requests do not time out during a demonstration. Leases and heartbeats continue.
-import type { Clock } from '../runtime/time/clock.js';
-import { StoreError } from './errors.js';
-import { RaftObserver } from './raft-observer.js';
+import type { Clock } from '../runtime/time/clock.ts';
+import { StoreError } from './errors.ts';
+import { RaftObserver } from './raft-observer.ts';
 
 /**
  * The stages at which a write can be held:

@@ -1,54 +1,54 @@
 // The store's entry point for the rest of frontdesk.
-export { alarmMetric } from './alarm-metric.js';
-export * from './errors.js';
-export * from './kv.js';
-export type * from './member-api.js';
-export type * from './cluster-operations.js';
-export * from './fault-injection.js';
-export type { RaftReport } from './raft-observer.js';
-export * from './trace.js';
+export { alarmMetric } from './alarm-metric.ts';
+export * from './errors.ts';
+export * from './kv.ts';
+export type * from './member-api.ts';
+export type * from './cluster-operations.ts';
+export * from './fault-injection.ts';
+export type { RaftReport } from './raft-observer.ts';
+export * from './trace.ts';
 export {
   DataDirError,
   dataDirOfDatabase,
   ensureDirectory,
   isSameDirectory,
   syncDataSubdirectory,
-} from './data-dir.js';
+} from './data-dir.ts';
 export {
   listReplacedData,
   listStagedData,
   replaceMemberDir,
   withDataDirLock,
-} from './replace-member-dir.js';
-export type { RecoverResult, RecoveryPlan, RecoverySource } from './recovery/recover.js';
-export type { ValueFacts } from './recovery/summarize-values.js';
-export type { SealedKeys } from './backup/sealed-keys.js';
-export { mayBeSnapshot, saveSnapshot, saveStream } from './backup/save.js';
-export * from './backup/schedule.js';
-export type { BackupStatus } from './backup/status.js';
-export { quotaCost, resolveQuotaBytes } from './state/quota.js';
-export { onlyUpdates } from './state/only-updates.js';
-export type { AutoCompactionPolicy } from './member/leader/auto-compaction.js';
-export type { EtcdClientOptions, EtcdClientTls } from './etcd-client/connect.js';
-export type { EtcdApiOptions, EtcdServer } from './etcd-api.js';
-export { etcdVersion } from './etcd-server/version.js';
-export { BootstrapError } from './member/bootstrap.js';
-export type { ClusterEvent, ClusterIdentity } from './member/cluster-events.js';
-export type { Member } from './member/member.js';
-export type { MemberOptions } from './member/options.js';
-export type { MemberStorage } from './member/member-storage.js';
-export { isPeerUrl } from './member/peer-urls.js';
-export * from './lazy-imports.js';
-export type { PeersTls, PeerTls } from './consensus/peers/peers.js';
-export type { Transport } from './consensus/transport.js';
+} from './replace-member-dir.ts';
+export type { RecoverResult, RecoveryPlan, RecoverySource } from './recovery/recover.ts';
+export type { ValueFacts } from './recovery/summarize-values.ts';
+export type { SealedKeys } from './backup/sealed-keys.ts';
+export { mayBeSnapshot, saveSnapshot, saveStream } from './backup/save.ts';
+export * from './backup/schedule.ts';
+export type { BackupStatus } from './backup/status.ts';
+export { quotaCost, resolveQuotaBytes } from './state/quota.ts';
+export { onlyUpdates } from './state/only-updates.ts';
+export type { AutoCompactionPolicy } from './member/leader/auto-compaction.ts';
+export type { EtcdClientOptions, EtcdClientTls } from './etcd-client/connect.ts';
+export type { EtcdApiOptions, EtcdServer } from './etcd-api.ts';
+export { etcdVersion } from './etcd-server/version.ts';
+export { BootstrapError } from './member/bootstrap.ts';
+export type { ClusterEvent, ClusterIdentity } from './member/cluster-events.ts';
+export type { Member } from './member/member.ts';
+export type { MemberOptions } from './member/options.ts';
+export type { MemberStorage } from './member/member-storage.ts';
+export { isPeerUrl } from './member/peer-urls.ts';
+export * from './lazy-imports.ts';
+export type { PeersTls, PeerTls } from './consensus/peers/peers.ts';
+export type { Transport } from './consensus/transport.ts';
 export {
   describeExistingKey,
   isStaleSnapshotWarning,
   olderReleaseAdvice,
   staleSnapshotWarning,
-} from './recovery-advice.js';
+} from './recovery-advice.ts';
 export {
   maySetRecoveryKey,
   recoveryKeyRecordKey,
   type RecoveryKeyTxn,
-} from './recovery-key-guard.js';
+} from './recovery-key-guard.ts';

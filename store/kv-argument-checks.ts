@@ -1,8 +1,8 @@
 // Wraps the store that `startStore` returns. JavaScript callers can pass anything, and an argument
 // of the wrong type must be rejected before it is written to the log and replayed at every start.
 import { isUint8Array } from 'node:util/types';
-import { formatOptionValue, type OptionType } from '../runtime/options/option-validation.js';
-import { isLeaseId, type KeyValueStore } from './kv.js';
+import { formatOptionValue, type OptionType } from '../runtime/options/option-validation.ts';
+import { isLeaseId, type KeyValueStore } from './kv.ts';
 
 const bytes: OptionType = {
   description: "a Uint8Array, such as new TextEncoder().encode('a')",

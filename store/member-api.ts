@@ -1,6 +1,6 @@
 // The interfaces that a member offers beyond KeyValueStore, for the etcd gRPC services, the CLI and
 // cluster operation. They follow the semantics of etcd 3.6.
-import type { ClusterOperations, PeerSettings } from './cluster-operations.js';
+import type { ClusterOperations, PeerSettings } from './cluster-operations.ts';
 import type {
   KeyValue,
   KeyValueStore,
@@ -12,8 +12,8 @@ import type {
   TxnResult,
   WatchBatch,
   WatchQuery,
-} from './kv.js';
-import type { MetricFamily } from '../runtime/metrics/metrics.js';
+} from './kv.ts';
+import type { MetricFamily } from '../runtime/metrics/metrics.ts';
 
 /** The fields of etcd's ResponseHeader. */
 export interface NodeHeader {

@@ -1,8 +1,8 @@
 // Reports a member's Raft messages and the changes of its Raft state, in the order in which they
 // happen. The console draws its Raft view from these reports.
-import type { Clock } from '../runtime/time/clock.js';
-import type { MemberId, Message } from './consensus/raft/message.js';
-import type { MessageFields, RaftState, Verdict } from './consensus/raft/report.js';
+import type { Clock } from '../runtime/time/clock.ts';
+import type { MemberId, Message } from './consensus/raft/message.ts';
+import type { MessageFields, RaftState, Verdict } from './consensus/raft/report.ts';
 
 /** `atMs` is on the monotonic clock. */
 export type RaftReport = { readonly atMs: number } & (

@@ -2,9 +2,9 @@
 // there would obtain the CA's key and the encryption keys from the next snapshot. One that could
 // delete it would leave later snapshots without those keys.
 import { Buffer } from 'node:buffer';
-import { inRange, keyToString, toStringRange } from './backend/sorted-map.js';
-import { StoreError } from './errors.js';
-import type { Op, Txn } from './kv.js';
+import { inRange, keyToString, toStringRange } from './backend/sorted-map.ts';
+import { StoreError } from './errors.ts';
+import type { Op, Txn } from './kv.ts';
 
 export const recoveryKeyRecordKey = Buffer.from('/.frontdesk/recovery-key');
 

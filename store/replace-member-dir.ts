@@ -9,10 +9,10 @@
 // outside the data directory is written, because that may be a volume.
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Clock } from '../runtime/time/clock.js';
-import { ignoreInGit, writtenNames } from '../runtime/files/git-ignore.js';
-import { syncIfPossible, syncPath, syncTree } from '../runtime/files/sync-path.js';
-import { DataDirError, ensureDirectory, isLockFile, lockDataDir } from './data-dir.js';
+import type { Clock } from '../runtime/time/clock.ts';
+import { ignoreInGit, writtenNames } from '../runtime/files/git-ignore.ts';
+import { syncIfPossible, syncPath, syncTree } from '../runtime/files/sync-path.ts';
+import { DataDirError, ensureDirectory, isLockFile, lockDataDir } from './data-dir.ts';
 
 const stagingPrefix = 'member.recover-';
 const replacedPrefix = 'member.old-';

@@ -1,20 +1,20 @@
 // The `frontdesk/store` entry point: the embedded etcd-compatible store without the API server.
 import { setImmediate } from 'node:timers';
-import { checkedKv } from './kv-argument-checks.js';
-import type { Clock } from '../runtime/time/clock.js';
-import type { EtcdApi } from './etcd-api.js';
+import { checkedKv } from './kv-argument-checks.ts';
+import type { Clock } from '../runtime/time/clock.ts';
+import type { EtcdApi } from './etcd-api.ts';
 import {
   aClock,
   aFunction,
   aString,
   strings,
   findInvalidOption,
-} from '../runtime/options/option-validation.js';
-import type { KeyValueStore } from './kv.js';
-import { openMember } from './member/open-member.js';
-import { startEtcdApi } from './lazy-imports.js';
+} from '../runtime/options/option-validation.ts';
+import type { KeyValueStore } from './kv.ts';
+import { openMember } from './member/open-member.ts';
+import { startEtcdApi } from './lazy-imports.ts';
 
-export { StoreError, type StoreErrorCode } from './errors.js';
+export { StoreError, type StoreErrorCode } from './errors.ts';
 export type {
   AlarmType,
   Compare,
@@ -44,7 +44,7 @@ export type {
   WatchBatch,
   WatchEvent,
   WatchQuery,
-} from './kv.js';
+} from './kv.ts';
 export type { Clock };
 
 /** Options for {@link startStore}. */

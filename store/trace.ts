@@ -7,8 +7,8 @@
 // A mark identifies its subject by request ID, log index or revision, because many requests can
 // share one log entry. `entryAppended` maps request IDs to an index, and `applied` maps a request
 // ID to a revision.
-import type { Clock } from '../runtime/time/clock.js';
-import type { Txn } from './kv.js';
+import type { Clock } from '../runtime/time/clock.ts';
+import type { Txn } from './kv.ts';
 
 /** The client's trace that a request belongs to (W3C Trace Context). */
 export interface TraceParent {

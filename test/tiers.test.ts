@@ -1,6 +1,5 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from '@jest/globals';
 
 const root = new URL('../../', import.meta.url);
 const { ImportGraph } = await import(new URL('scripts/import-graph.mjs', root).href);

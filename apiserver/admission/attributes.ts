@@ -1,9 +1,9 @@
 // Builds the request attributes that webhooks receive and CEL expressions see: an admission.k8s.io
 // AdmissionRequest without its objects.
-import { isNamespaces } from '../apimachinery/api-error.js';
-import type { JsonObject, GroupVersionKind } from '../apimachinery/kube-object.js';
-import type { Resource } from '../kinds/resource.js';
-import type { AdmissionRequest } from './chain.js';
+import { isNamespaces } from '../apimachinery/api-error.ts';
+import type { JsonObject, GroupVersionKind } from '../apimachinery/kube-object.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { AdmissionRequest } from './chain.ts';
 
 const groupVersionKind = ({ group, version, kind }: GroupVersionKind): JsonObject => ({
   group,

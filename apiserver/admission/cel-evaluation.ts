@@ -1,29 +1,29 @@
 // Evaluates the CEL expressions of webhooks and admission policies. CEL evaluation is synchronous,
 // so an expression that needs an asynchronous authorization decision is run again once the decision
 // is cached.
-import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { serviceAccountGroups } from '../auth/authentication/implied-groups.js';
-import type { Authorizer } from '../auth/authorization/authorizer.js';
-import { createLazySelectors } from '../auth/authorization/request-selectors.js';
-import type { CompiledExpression, Evaluation } from '../cel/environment.js';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { serviceAccountGroups } from '../auth/authentication/implied-groups.ts';
+import type { Authorizer } from '../auth/authorization/authorizer.ts';
+import { createLazySelectors } from '../auth/authorization/request-selectors.ts';
+import type { CompiledExpression, Evaluation } from '../cel/environment.ts';
 import {
   createAuthorizerValue,
   createResourceCheckValue,
   type CelAuthorizationDecision,
   type CelAuthorizationRequest,
   type CelAuthorize,
-} from '../cel/library/authorizer.js';
-import type { CelResult } from '../cel/checker/declarations.js';
-import { requestType } from '../cel/admission-variables.js';
-import { costPerTimeSlice, Paused } from '../cel/interpreter/frame.js';
-import { jsonToCel } from '../cel/schema/json-to-cel.js';
-import type { Json } from '../apimachinery/kube-object.js';
-import { CelError } from '../cel/interpreter/values.js';
-import { fairnessKey } from '../apimachinery/user-info.js';
-import type { Resource } from '../kinds/resource.js';
-import { chargeIteration, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import { buildRequestAttributes, namespaceOf } from './attributes.js';
-import type { AdmissionRequest } from './chain.js';
+} from '../cel/library/authorizer.ts';
+import type { CelResult } from '../cel/checker/declarations.ts';
+import { requestType } from '../cel/admission-variables.ts';
+import { costPerTimeSlice, Paused } from '../cel/interpreter/frame.ts';
+import { jsonToCel } from '../cel/schema/json-to-cel.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
+import { CelError } from '../cel/interpreter/values.ts';
+import { fairnessKey } from '../apimachinery/user-info.ts';
+import type { Resource } from '../kinds/resource.ts';
+import { chargeIteration, yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
+import { buildRequestAttributes, namespaceOf } from './attributes.ts';
+import type { AdmissionRequest } from './chain.ts';
 
 /** Caches the results of the CEL `authorizer` variable across all expressions of one request. */
 class CachingAuthorizer {

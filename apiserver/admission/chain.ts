@@ -1,20 +1,20 @@
 // Runs the mutating and validating admission plugins in a fixed order. Mutation runs before the
 // kind's own preparation and validation, and validating admission runs after them. Both phases also
 // run for dry-run requests.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { qualifiedName } from '../apimachinery/api-error.js';
-import { cloneJson, equalJson } from '../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { decodeClientManagers, encodeManagers } from '../patch/managed-fields/managers.js';
-import { setManagedFields } from '../patch/managed-fields/update.js';
-import type { Resource } from '../kinds/resource.js';
-import type { WritePrecondition } from '../storage/preconditions.js';
-import type { UserInfo } from '../apimachinery/user-info.js';
-import type { Tracer } from '../../store/index.js';
-import { dropEmptyMetadata } from './empty-metadata.js';
-import { makeInputsRenewable } from './inputs.js';
-import { ReinvocationContext } from './reinvocation.js';
-import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { qualifiedName } from '../apimachinery/api-error.ts';
+import { cloneJson, equalJson } from '../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import { decodeClientManagers, encodeManagers } from '../patch/managed-fields/managers.ts';
+import { setManagedFields } from '../patch/managed-fields/update.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { WritePrecondition } from '../storage/preconditions.ts';
+import type { UserInfo } from '../apimachinery/user-info.ts';
+import type { Tracer } from '../../store/index.ts';
+import { dropEmptyMetadata } from './empty-metadata.ts';
+import { makeInputsRenewable } from './inputs.ts';
+import { ReinvocationContext } from './reinvocation.ts';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 

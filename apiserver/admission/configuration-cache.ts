@@ -1,12 +1,12 @@
 // Caches compiled webhook configurations, policies and bindings, once per stored revision. They are
 // read from the watch cache, so admission costs nothing when there are none, and a new one takes
 // effect as soon as this server observes it.
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import type { ResourceRegistry } from '../kinds/resource-registry.js';
-import type { StoredEntry } from '../storage/cache/entry.js';
-import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
-import { runIncrementally } from '../../runtime/scheduler/yield.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import type { ResourceRegistry } from '../kinds/resource-registry.ts';
+import type { StoredEntry } from '../storage/cache/entry.ts';
+import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.ts';
+import { runIncrementally } from '../../runtime/scheduler/yield.ts';
 
 const none: readonly never[] = [];
 

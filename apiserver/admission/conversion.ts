@@ -1,12 +1,12 @@
 // Converts objects between API versions for admission. Unlike conversion for reads, it does not
 // prune unknown fields of a custom resource: the object may be converted back, and the storage
 // version may define those fields.
-import { cloneJson } from '../apimachinery/json/json.js';
-import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
-import { fairnessKey } from '../apimachinery/user-info.js';
-import type { AdmissionRequest } from './chain.js';
-import type { ResourceRegistry } from '../kinds/resource-registry.js';
-import type { Resource } from '../kinds/resource.js';
+import { cloneJson } from '../apimachinery/json/json.ts';
+import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.ts';
+import { fairnessKey } from '../apimachinery/user-info.ts';
+import type { AdmissionRequest } from './chain.ts';
+import type { ResourceRegistry } from '../kinds/resource-registry.ts';
+import type { Resource } from '../kinds/resource.ts';
 
 /**
  * Returns a function that lists the equivalent resources: other versions with the same storage

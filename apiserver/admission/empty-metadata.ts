@@ -1,7 +1,7 @@
 // A custom resource has no Go type, so kube-apiserver keeps an empty `labels` that one mutation
 // leaves, and the next mutation can add to it. The stored object has no such field.
-import { getObject } from '../apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import { getObject } from '../apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
 
 const collections = ['labels', 'annotations', 'finalizers', 'ownerReferences'];
 

@@ -1,6 +1,6 @@
 // An input is a stored object on which a plugin has based its verdict, such as the Namespace of a
 // new Pod. A write commits only if its inputs are unchanged.
-import { retry, type Condition, type WritePrecondition } from '../storage/preconditions.js';
+import { retry, type Condition, type WritePrecondition } from '../storage/preconditions.ts';
 
 interface InputPrecondition extends WritePrecondition {
   readonly isAdmissionInput: true;

@@ -2,12 +2,12 @@
 // cache miss is confirmed against the store. A plugin that admits a write based on such an object
 // must add a precondition for it to `AdmissionRequest.preconditions`.
 import assert from 'node:assert/strict';
-import type { ResourceRegistry } from '../kinds/resource-registry.js';
-import type { StoredEntry } from '../storage/cache/entry.js';
-import type { WatchCache, WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { RangeCondition } from '../storage/preconditions.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.ts';
+import type { StoredEntry } from '../storage/cache/entry.ts';
+import type { WatchCache, WatchCacheManager } from '../storage/cache/watch-cache-manager.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { RangeCondition } from '../storage/preconditions.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
 
 export interface ListerResource {
   readonly group: string;

@@ -1,21 +1,21 @@
 // Compiles and evaluates matchConditions. A webhook or policy is skipped if any of them is false.
-import { compileMatchCondition } from '../cel/admission-variables.js';
-import { perCallCostLimit, type CompiledExpression } from '../cel/environment.js';
-import { CompileBudget } from '../cel/compile-budget.js';
-import { CelError } from '../cel/interpreter/values.js';
-import type { JsonObject } from '../apimachinery/kube-object.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import { getObjects, getString } from '../apimachinery/field-accessors.js';
-import { formatAggregate } from '../apimachinery/api-error.js';
-import type { Resource } from '../kinds/resource.js';
+import { compileMatchCondition } from '../cel/admission-variables.ts';
+import { perCallCostLimit, type CompiledExpression } from '../cel/environment.ts';
+import { CompileBudget } from '../cel/compile-budget.ts';
+import { CelError } from '../cel/interpreter/values.ts';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import { getObjects, getString } from '../apimachinery/field-accessors.ts';
+import { formatAggregate } from '../apimachinery/api-error.ts';
+import type { Resource } from '../kinds/resource.ts';
 import {
   evaluate,
   outOfBudget,
   overBudget,
   toConditionVariables,
   type CelVariables,
-} from './cel-evaluation.js';
-import type { AdmissionRequest } from './chain.js';
+} from './cel-evaluation.ts';
+import type { AdmissionRequest } from './chain.ts';
 
 export interface MatchCondition {
   readonly expression: string;

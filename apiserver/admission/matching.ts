@@ -1,12 +1,12 @@
 // Matches requests against the rules, objectSelector and namespaceSelector of a webhook or policy.
 // With `matchPolicy: Equivalent`, a rule for one version of a resource also matches its other
 // versions.
-import { isNamespaces } from '../apimachinery/api-error.js';
-import { labelSelectorFrom, type LabelSelector } from '../apimachinery/selectors/label-selector.js';
-import type { Json, JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { Resource } from '../kinds/resource.js';
-import { getObjects, getString, getStrings } from '../apimachinery/field-accessors.js';
-import type { AdmissionRequest } from './chain.js';
+import { isNamespaces } from '../apimachinery/api-error.ts';
+import { labelSelectorFrom, type LabelSelector } from '../apimachinery/selectors/label-selector.ts';
+import type { Json, JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import type { Resource } from '../kinds/resource.ts';
+import { getObjects, getString, getStrings } from '../apimachinery/field-accessors.ts';
+import type { AdmissionRequest } from './chain.ts';
 
 interface MatchRule {
   readonly operations: ReadonlySet<string>;

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
 
 /** The part of a default admission plugin that reads no other object, and so needs no cluster. */
 export interface OfflinePlugin {

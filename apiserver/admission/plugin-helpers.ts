@@ -1,11 +1,11 @@
 // Helpers with which admission plugins select requests, change objects and build errors.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { forbidden, ApiError, type StatusCause, notFound } from '../apimachinery/api-error.js';
-import type { StoredEntry } from '../storage/cache/entry.js';
-import { requireInput } from './inputs.js';
-import { displayName, type AdmissionRequest, type Operation } from './chain.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { type EntryGetter, namespaces } from './listers.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { forbidden, ApiError, type StatusCause, notFound } from '../apimachinery/api-error.ts';
+import type { StoredEntry } from '../storage/cache/entry.ts';
+import { requireInput } from './inputs.ts';
+import { displayName, type AdmissionRequest, type Operation } from './chain.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { type EntryGetter, namespaces } from './listers.ts';
 
 /** Builds the 403 Forbidden error with which an admission plugin rejects a request. */
 export const admissionForbidden = (

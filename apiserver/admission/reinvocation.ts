@@ -1,9 +1,9 @@
 // Implements `reinvocationPolicy: IfNeeded`. Each mutation by a webhook or policy increments a
 // generation counter. In the second admission pass, one that opted in runs again if it last saw an
 // older generation. Changes by built-in plugins are detected by comparing the object.
-import { cloneJson, equalJson } from '../apimachinery/json/json.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { cloneJson, equalJson } from '../apimachinery/json/json.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 /** Tracks mutations of one request's object across both passes of mutating admission. */
 export class ReinvocationContext {

@@ -1,6 +1,6 @@
 // API errors and their Status bodies. The constructors use the reasons, codes and messages of
 // apimachinery's api/errors.
-import type { JsonObject } from './kube-object.js';
+import type { JsonObject } from './kube-object.ts';
 
 export interface StatusCause {
   readonly reason?: string;

@@ -1,6 +1,6 @@
 // The compiled form of a schema, used for decoding, pruning, defaulting, validation, field
 // ownership and patching. compile-type.ts builds it, compiling struct fields on first use.
-import type { Json, JsonObject } from './kube-object.js';
+import type { Json, JsonObject } from './kube-object.ts';
 
 /** The types that Go decodes as a single value. */
 export type LeafKind =

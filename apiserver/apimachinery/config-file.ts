@@ -1,8 +1,8 @@
 // Reads kube-apiserver's configuration files (apiserver.config.k8s.io) as strictly as it does: an
 // unknown or duplicate field is an error. The messages follow kube-apiserver's.
-import { ownValue, stringifyJson } from './json/json.js';
-import { isJsonObject, jsonKind, type Json, type JsonObject } from './kube-object.js';
-import { parseYamlDocument } from './yaml/yaml.js';
+import { ownValue, stringifyJson } from './json/json.ts';
+import { isJsonObject, jsonKind, type Json, type JsonObject } from './kube-object.ts';
+import { parseYamlDocument } from './yaml/yaml.ts';
 
 /** The type that a field must have. */
 export type Shape =

@@ -1,16 +1,16 @@
 // Splits a file into YAML documents or JSON values, as kubectl does, and parses each of them.
-import { JsonSyntaxError, parseJson } from './json/json.js';
-import { endOfString } from './json/util.js';
-import type { Json } from './kube-object.js';
-import { explainOversizedDocument, explainOversizedFile } from './manifest-budget.js';
-import type { AliasExpansion } from './yaml/alias-limit.js';
+import { JsonSyntaxError, parseJson } from './json/json.ts';
+import { endOfString } from './json/util.ts';
+import type { Json } from './kube-object.ts';
+import { explainOversizedDocument, explainOversizedFile } from './manifest-budget.ts';
+import type { AliasExpansion } from './yaml/alias-limit.ts';
 import {
   columnAt,
   DocumentTooLargeError,
   LineCounter,
   YamlSyntaxError,
-} from './yaml/syntax-error.js';
-import { parseYamlDocument } from './yaml/yaml.js';
+} from './yaml/syntax-error.ts';
+import { parseYamlDocument } from './yaml/yaml.ts';
 
 export interface DocumentText {
   /** It has no BOM, and `\n` for each line break. */

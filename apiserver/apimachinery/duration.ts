@@ -1,5 +1,5 @@
 // Parses Go durations (`1m30s`, `500ms`, `0`), as used in flags, cron schedules and CEL.
-import { quote } from './api-error.js';
+import { quote } from './api-error.ts';
 
 const unitNanos: Readonly<Record<string, number>> = {
   ns: 1,

@@ -1,8 +1,8 @@
 // Typed accessors for the fields of API objects. An unset field reads as its Go zero value. So does
 // a field of the wrong type: decoding has already rejected it, and strategies never have to throw.
-import { ownValue, setKey, equalJson } from './json/json.js';
-import { stringOrEmpty, type Json, type JsonObject, isJsonObject } from './kube-object.js';
-import { differsOnlyByRounding } from './quantity.js';
+import { ownValue, setKey, equalJson } from './json/json.ts';
+import { stringOrEmpty, type Json, type JsonObject, isJsonObject } from './kube-object.ts';
+import { differsOnlyByRounding } from './quantity.ts';
 
 type Parent = JsonObject | undefined;
 /** Further keys of a nested field, as in `getString(pod, 'metadata', 'name')`. */

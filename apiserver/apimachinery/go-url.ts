@@ -1,6 +1,6 @@
 // Parses a request URL (one that starts with a scheme or a slash) as Go does. The URL is parsed
 // twice: first with the fragment counted as part of the path, then without the fragment.
-import { parseIp } from './ip.js';
+import { parseIp } from './ip.ts';
 
 export interface UrlParts {
   readonly scheme: string;

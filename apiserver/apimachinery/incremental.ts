@@ -1,7 +1,7 @@
 // Helpers for writing passes over an object as incremental computations.
-import type { Incremental } from '../../runtime/scheduler/incremental.js';
+import type { Incremental } from '../../runtime/scheduler/incremental.ts';
 
-export { runToCompletion, type Incremental } from '../../runtime/scheduler/incremental.js';
+export { runToCompletion, type Incremental } from '../../runtime/scheduler/incremental.ts';
 
 /** The number of map entries or list items processed in one step. */
 export const entriesPerStep = 1_000;

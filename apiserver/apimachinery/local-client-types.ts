@@ -1,7 +1,7 @@
 // The public types of the in-process client and of `frontdesk/client`. Controllers, admission
 // plugins, the console and library users share them. Options use the names of the Kubernetes API.
 import type { TypeHint } from '../../schemas/built-in-types.js';
-import type { KubeObject, ObjectMeta } from './kube-object.js';
+import type { KubeObject, ObjectMeta } from './kube-object.ts';
 
 /** Identifies the objects of a kind in one namespace, or in all namespaces if none is set. */
 export interface KindRef {

@@ -2,8 +2,8 @@
 // parsed, because V8 aborts the process without a usable message when its heap is full.
 import { createRequire } from 'node:module';
 import type * as V8 from 'node:v8';
-import { comma, newline, openBrace, openBracket } from './json/char-codes.js';
-import type { AliasExpansion } from './yaml/alias-limit.js';
+import { comma, newline, openBrace, openBracket } from './json/char-codes.ts';
+import type { AliasExpansion } from './yaml/alias-limit.ts';
 
 // These costs include the parser's events, and the server's responses that a dry run keeps.
 const heapBytesPerByte = 6;

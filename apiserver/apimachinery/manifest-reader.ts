@@ -1,11 +1,11 @@
 // Reads manifest files as kubectl does: YAML documents or a stream of JSON values.
-import { contentLineOf, parseDocuments, type ParsedDocument } from './document-stream.js';
-import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.js';
-import { ManifestBudget } from './manifest-budget.js';
-import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.js';
-import type { FieldPath } from './yaml/field-line.js';
+import { contentLineOf, parseDocuments, type ParsedDocument } from './document-stream.ts';
+import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.ts';
+import { ManifestBudget } from './manifest-budget.ts';
+import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.ts';
+import type { FieldPath } from './yaml/field-line.ts';
 
-export { decodeText } from './text-encoding.js';
+export { decodeText } from './text-encoding.ts';
 
 /** A file cannot be read as manifests. The message names the file, the document and the line. */
 export class ManifestError extends Error {

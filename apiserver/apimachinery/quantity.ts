@@ -1,7 +1,7 @@
 // Quantities (`500m`, `1Gi`, `1e3`): parsed exactly as apimachinery's resource.Quantity, kept as a bigint of
 // nano-units, printed in Go's canonical form. Smaller fractions than nano round up (away from zero), as in Go.
-import { compareAscending } from '../../runtime/collections/compare.js';
-import type { Json } from './kube-object.js';
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import type { Json } from './kube-object.ts';
 
 export type QuantityFormat = 'BinarySI' | 'DecimalSI' | 'DecimalExponent';
 

@@ -1,5 +1,5 @@
 // Keeps Secret data out of error messages, which end up in audit logs and client logs.
-import type { JsonObject } from './kube-object.js';
+import type { JsonObject } from './kube-object.ts';
 
 export const redacted = '<secret contents redacted>';
 

@@ -1,7 +1,7 @@
 // Decodes a user's file. Like kubectl, it reads UTF-8, and UTF-16 with a byte order mark (BOM).
 // The library's own decoder would add the tables of all legacy encodings to each bundle.
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
-import { YamlSyntaxError } from './yaml/syntax-error.js';
+import { YamlSyntaxError } from './yaml/syntax-error.ts';
 
 const encodingOf = (bytes: Uint8Array): string => getBOMEncoding(bytes) ?? 'utf-8';
 

@@ -1,6 +1,6 @@
 // Drops `metadata.managedFields`, before an object is compared, logged or displayed.
-import { setKey } from './json/json.js';
-import { isJsonObject, type JsonObject } from './kube-object.js';
+import { setKey } from './json/json.ts';
+import { isJsonObject, type JsonObject } from './kube-object.ts';
 
 /** Returns a shallow copy, or the value itself if it has no managedFields. */
 export function withoutManagedFields<T>(value: T): T {

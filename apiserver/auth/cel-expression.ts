@@ -1,7 +1,7 @@
 // Evaluates the CEL expressions in authentication and authorization configuration files.
-import { evaluate, type CompiledExpression } from '../cel/environment.js';
-import { CelError, type CelValue } from '../cel/interpreter/values.js';
-import { runIncrementally } from '../../runtime/scheduler/yield.js';
+import { evaluate, type CompiledExpression } from '../cel/environment.ts';
+import { CelError, type CelValue } from '../cel/interpreter/values.ts';
+import { runIncrementally } from '../../runtime/scheduler/yield.ts';
 
 export interface AuthExpression {
   readonly expression: string;

@@ -1,15 +1,15 @@
 // Creates the objects that every cluster starts with: the four system namespaces, the two system
 // PriorityClasses, the default RBAC and APF objects, and the local APIServices. Runs at every
 // start, before the server is ready. Existing objects are not changed.
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { formatTime } from '../apimachinery/time.js';
-import { localApiServices } from '../kinds/apiregistration/local-api-services.js';
-import type { ApiDeps } from '../api-deps.js';
-import { bootstrapFlowControlObjects } from '../kinds/flowcontrol/bootstrap-config.js';
-import type { Release } from '../releases/release.js';
-import { isStoreFull } from '../storage/store-errors.js';
-import { defaultRbac } from './default-rbac.js';
-import { asSeedTemplate, nowPlaceholder, seed, seedMissing } from './seed.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { formatTime } from '../apimachinery/time.ts';
+import { localApiServices } from '../kinds/apiregistration/local-api-services.ts';
+import type { ApiDeps } from '../api-deps.ts';
+import { bootstrapFlowControlObjects } from '../kinds/flowcontrol/bootstrap-config.ts';
+import type { Release } from '../releases/release.ts';
+import { isStoreFull } from '../storage/store-errors.ts';
+import { defaultRbac } from './default-rbac.ts';
+import { asSeedTemplate, nowPlaceholder, seed, seedMissing } from './seed.ts';
 
 /** The objects common to all clusters of a release. Built once per process. */
 const commonObjectsByRelease = new WeakMap<Release, readonly KubeObject[]>();

@@ -1,9 +1,9 @@
 // Builds the default RBAC objects from the compact table in manifests/bootstrap/rbac.json, which
 // documents its own notation. Aggregated ClusterRoles have their rules filled in.
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { readPackageFile } from '../paths.js';
-import { isGateName } from '../releases/gates.js';
-import { defaultRelease, type Release } from '../releases/release.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import { readPackageFile } from '../paths.ts';
+import { isGateName } from '../releases/gates.ts';
+import { defaultRelease, type Release } from '../releases/release.ts';
 
 /** [groups, resources, verbs, names?] or [urls, verbs]. */
 type CompactRule = readonly string[];

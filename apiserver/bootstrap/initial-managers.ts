@@ -8,7 +8,7 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../apimachinery/kube-object.js';
+} from '../apimachinery/kube-object.ts';
 
 const apfManager = 'api-priority-and-fairness-config-producer-v1';
 

@@ -1,15 +1,15 @@
 // Maintains the `kubernetes` Service, through which in-cluster clients reach the API servers.
 // server-registration.ts knows which of them are live.
-import { ApiError } from '../apimachinery/api-error.js';
-import { equalJson } from '../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { formatTime } from '../apimachinery/time.js';
-import { getIpFamily } from '../kinds/core/service/type-predicates.js';
-import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
-import type { ApiDeps } from '../api-deps.js';
-import { decodeKey, encodeKey } from '../storage/keys.js';
-import { mapStoreErrors } from '../storage/store-errors.js';
-import { seedMissing } from './seed.js';
+import { ApiError } from '../apimachinery/api-error.ts';
+import { equalJson } from '../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import { formatTime } from '../apimachinery/time.ts';
+import { getIpFamily } from '../kinds/core/service/type-predicates.ts';
+import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.ts';
+import type { ApiDeps } from '../api-deps.ts';
+import { decodeKey, encodeKey } from '../storage/keys.ts';
+import { mapStoreErrors } from '../storage/store-errors.ts';
+import { seedMissing } from './seed.ts';
 
 /** The address at which Pods reach one server. */
 export interface ServerEndpoint {

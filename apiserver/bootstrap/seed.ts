@@ -1,15 +1,15 @@
 // Creates required objects that do not exist yet, many per transaction. They are written in their
 // final form, with defaults and status, so that startup does not load any schema.
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import { formatTime } from '../apimachinery/time.js';
-import type { Resource } from '../kinds/resource.js';
-import type { ApiDeps } from '../api-deps.js';
-import { mapStoreErrors } from '../storage/store-errors.js';
-import { decodeKey, encodeKey } from '../storage/keys.js';
-import { initialManagedFields } from './initial-managers.js';
-import type { Compare, Op } from '../../store/index.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import { formatTime } from '../apimachinery/time.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { ApiDeps } from '../api-deps.ts';
+import { mapStoreErrors } from '../storage/store-errors.ts';
+import { decodeKey, encodeKey } from '../storage/keys.ts';
+import { initialManagedFields } from './initial-managers.ts';
+import type { Compare, Op } from '../../store/index.ts';
 
 /** A placeholder for the startup time in an object passed to `asSeedTemplate`. */
 export const nowPlaceholder = '%now%';

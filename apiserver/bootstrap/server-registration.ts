@@ -4,11 +4,11 @@
 //
 // Any server republishes the `kubernetes` Service when the keys change, because the controllers'
 // leader may be the one that froze. Only the leader also repairs it periodically.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.js';
-import { StoreError, type KeyValueStore } from '../../store/index.js';
-import { ApiError } from '../apimachinery/api-error.js';
-import type { ServerEndpoint } from './kubernetes-service.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.ts';
+import { StoreError, type KeyValueStore } from '../../store/index.ts';
+import { ApiError } from '../apimachinery/api-error.ts';
+import type { ServerEndpoint } from './kubernetes-service.ts';
 
 /** A new Raft leader restarts every lease, so a frozen leader's key lasts up to 4 s longer. */
 const ttlSeconds = 8;

@@ -5,24 +5,24 @@
 // Node ports have two representations: frontdesk stores one key per port, and kube-apiserver stores
 // one bitmap of all ports (see storage/node-port-bitmap.ts). A repair writes and deletes only the
 // keys. It deletes one only if the store has a bitmap, and neither that nor a Service has the port.
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import type { JsonObject } from '../apimachinery/kube-object.js';
-import { formatTime } from '../apimachinery/time.js';
-import { ipAddressKeyPrefix } from '../kinds/core/service/allocation.js';
-import type { Resource } from '../kinds/resource.js';
-import { getObject } from '../apimachinery/field-accessors.js';
-import type { ApiDeps } from '../api-deps.js';
-import type { StoredEntry } from '../storage/cache/entry.js';
-import { listKeySuffixes } from '../storage/allocations.js';
-import type { Allocation } from '../storage/storage-types.js';
-import { nodePortKeyPrefix, portsInBitmap } from '../storage/node-port-bitmap.js';
-import { mapStoreErrors } from '../storage/store-errors.js';
-import { decodeKey, encodeKey } from '../storage/keys.js';
-import { prefixEnd, type Op } from '../../store/index.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { UnreadableValue } from '../storage/decryption-state.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
+import { formatTime } from '../apimachinery/time.ts';
+import { ipAddressKeyPrefix } from '../kinds/core/service/allocation.ts';
+import type { Resource } from '../kinds/resource.ts';
+import { getObject } from '../apimachinery/field-accessors.ts';
+import type { ApiDeps } from '../api-deps.ts';
+import type { StoredEntry } from '../storage/cache/entry.ts';
+import { listKeySuffixes } from '../storage/allocations.ts';
+import type { Allocation } from '../storage/storage-types.ts';
+import { nodePortKeyPrefix, portsInBitmap } from '../storage/node-port-bitmap.ts';
+import { mapStoreErrors } from '../storage/store-errors.ts';
+import { decodeKey, encodeKey } from '../storage/keys.ts';
+import { prefixEnd, type Op } from '../../store/index.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { UnreadableValue } from '../storage/decryption-state.ts';
 
 export interface ServiceAllocationRepair {
   /** Restores the allocations of the Service at `namespace/name`. */

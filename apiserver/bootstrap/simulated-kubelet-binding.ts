@@ -1,6 +1,6 @@
 // Grants `system:node` to the simulated kubelets, so that the Node authorizer need not be enabled.
 // The binding exists only while simulated nodes are enabled.
-import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
 
 export const kubeletGroup = 'frontdesk:simulated-nodes';
 

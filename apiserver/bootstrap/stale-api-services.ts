@@ -1,11 +1,11 @@
 // Deletes the APIServices of built-in group versions that an earlier start served and this one does
 // not, as kube-aggregator's autoregister controller does.
-import type { ApiDeps } from '../api-deps.js';
-import { autoManagedLabel, localApiServices } from '../kinds/apiregistration/local-api-services.js';
-import { listKeySuffixes } from '../storage/allocations.js';
-import { UnreadableValue } from '../storage/decryption-state.js';
-import { encodeKey } from '../storage/keys.js';
-import { mapStoreErrors } from '../storage/store-errors.js';
+import type { ApiDeps } from '../api-deps.ts';
+import { autoManagedLabel, localApiServices } from '../kinds/apiregistration/local-api-services.ts';
+import { listKeySuffixes } from '../storage/allocations.ts';
+import { UnreadableValue } from '../storage/decryption-state.ts';
+import { encodeKey } from '../storage/keys.ts';
+import { mapStoreErrors } from '../storage/store-errors.ts';
 
 export async function deleteStaleApiServices(deps: ApiDeps): Promise<void> {
   const { resources, storage, store, layout } = deps;

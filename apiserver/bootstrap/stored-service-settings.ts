@@ -1,12 +1,12 @@
 // Reads and updates what an earlier start has stored for the Service flags. As in kube-apiserver's
 // default ServiceCIDR controller, a range of the second IP family is added, and no range is replaced.
-import type { ApiDeps } from '../api-deps.js';
-import { getObject, getString, getStrings } from '../apimachinery/field-accessors.js';
-import { equalJson } from '../apimachinery/json/json.js';
-import type { JsonObject } from '../apimachinery/kube-object.js';
-import { listKeySuffixes } from '../storage/allocations.js';
-import { UnreadableValue } from '../storage/decryption-state.js';
-import { nodePortKeyPrefix } from '../storage/node-port-bitmap.js';
+import type { ApiDeps } from '../api-deps.ts';
+import { getObject, getString, getStrings } from '../apimachinery/field-accessors.ts';
+import { equalJson } from '../apimachinery/json/json.ts';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
+import { listKeySuffixes } from '../storage/allocations.ts';
+import { UnreadableValue } from '../storage/decryption-state.ts';
+import { nodePortKeyPrefix } from '../storage/node-port-bitmap.ts';
 
 const name = 'kubernetes';
 const defaultService = { group: '', kind: 'Service', namespace: 'default' };

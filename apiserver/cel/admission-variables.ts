@@ -1,15 +1,15 @@
 // Declares the CEL variables available to admission webhooks and policies: `object`, `oldObject`,
 // `namespaceObject`, `request`, `authorizer` and `params`.
-import type { SchemaNode } from '../apimachinery/schema-node.js';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
 import {
   compile,
   CompileError,
   type CompiledExpression,
   type CelDeclarations,
-} from './environment.js';
-import { abstractType, formatCelType, types, type Type } from './checker/types.js';
-import { isSameType } from './checker/type-params.js';
-import { schemaToCelType } from './schema/schema-type.js';
+} from './environment.ts';
+import { abstractType, formatCelType, types, type Type } from './checker/types.ts';
+import { isSameType } from './checker/type-params.ts';
+import { schemaToCelType } from './schema/schema-type.ts';
 
 type Properties = NonNullable<SchemaNode['properties']>;
 

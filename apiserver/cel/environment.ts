@@ -1,22 +1,22 @@
 // The CEL environment of Kubernetes 1.36, and the entry point of this package. `compile` parses,
 // type-checks and compiles an expression against the variables and type names that the caller
 // declares.
-import type { CheckedAst } from './checker/checker-context.js';
-import { typeCheck } from './checker/checker.js';
-import { mergeLibraries, type Environment, type CelResult } from './checker/declarations.js';
-import { estimateCost } from './cost/estimate.js';
-import { validateHomogeneousLiterals } from './checker/homogeneous-literals.js';
-import { validateLiterals } from './checker/literals.js';
-import { abstractType, types, typeOf, type Type } from './checker/types.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import * as libraries from './library/index.js';
-import { findInstantiationError } from './interpreter/constants.js';
-import { CostLimitExceeded, Paused } from './interpreter/frame.js';
-import { Program, type EvaluationResult } from './interpreter/program.js';
-import { ResumableEvaluation } from './interpreter/resumable.js';
-import type { Expression } from './parser/ast.js';
-import { parse } from './parser/parser.js';
-import { Source } from './parser/source.js';
+import type { CheckedAst } from './checker/checker-context.ts';
+import { typeCheck } from './checker/checker.ts';
+import { mergeLibraries, type Environment, type CelResult } from './checker/declarations.ts';
+import { estimateCost } from './cost/estimate.ts';
+import { validateHomogeneousLiterals } from './checker/homogeneous-literals.ts';
+import { validateLiterals } from './checker/literals.ts';
+import { abstractType, types, typeOf, type Type } from './checker/types.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import * as libraries from './library/index.ts';
+import { findInstantiationError } from './interpreter/constants.ts';
+import { CostLimitExceeded, Paused } from './interpreter/frame.ts';
+import { Program, type EvaluationResult } from './interpreter/program.ts';
+import { ResumableEvaluation } from './interpreter/resumable.ts';
+import type { Expression } from './parser/ast.ts';
+import { parse } from './parser/parser.ts';
+import { Source } from './parser/source.ts';
 
 /** The runtime cost limits for one expression and for all expressions on one object. */
 export const perCallCostLimit = 1_000_000;

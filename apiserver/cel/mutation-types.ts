@@ -1,7 +1,7 @@
 // The types that a MutatingAdmissionPolicy constructs: `Object{spec: Object.spec{replicas: 3}}`,
 // which accepts any field, and `JSONPatch{op: "add", …}`.
-import { types, type Type } from './checker/types.js';
-import { overload, type Library } from './checker/declarations.js';
+import { types, type Type } from './checker/types.ts';
+import { overload, type Library } from './checker/declarations.ts';
 
 const openObject = (name: string): Type => ({ kind: 'object', name, fieldType: () => types.dyn });
 

@@ -1,17 +1,17 @@
 // Compiles the expressions of an admission policy. Each entry of `variables` may reference those
 // declared before it.
-import { stringOrEmpty, type JsonObject } from '../apimachinery/kube-object.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import { compileAs, policyVariables } from './admission-variables.js';
-import { formatCelType, types, type ObjectType, type Type } from './checker/types.js';
-import { isSameType, mapTypeParams } from './checker/type-params.js';
+import { stringOrEmpty, type JsonObject } from '../apimachinery/kube-object.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import { compileAs, policyVariables } from './admission-variables.ts';
+import { formatCelType, types, type ObjectType, type Type } from './checker/types.ts';
+import { isSameType, mapTypeParams } from './checker/type-params.ts';
 import {
   compile,
   CompileError,
   type CompiledExpression,
   type CelDeclarations,
-} from './environment.js';
-import { CompileBudget } from './compile-budget.js';
+} from './environment.ts';
+import { CompileBudget } from './compile-budget.ts';
 
 /** A compiled expression, or its compilation error message. */
 export type CompileResult = CompiledExpression | string;

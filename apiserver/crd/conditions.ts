@@ -1,7 +1,7 @@
 // Helpers for `status.conditions`. There is one condition per type, and its lastTransitionTime
 // changes only when its status does.
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { getObjects, getOrCreateObject, getString } from '../apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import { getObjects, getOrCreateObject, getString } from '../apimachinery/field-accessors.ts';
 
 export interface Condition {
   readonly type: string;

@@ -1,13 +1,13 @@
 // Computes the Established and NonStructuralSchema conditions of a CRD. Reasons and messages match
 // the controllers of apiextensions-apiserver.
-import { formatAggregate } from '../apimachinery/api-error.js';
-import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { structuralErrors } from '../schema/structural/structural.js';
-import { validateCaBundle } from '../kinds/validation/certificate-data.js';
-import { getObject, getObjects, getBool, getString } from '../apimachinery/field-accessors.js';
-import type { Condition } from './conditions.js';
-import { isConditionTrue, findCrdCondition } from './crd.js';
+import { formatAggregate } from '../apimachinery/api-error.ts';
+import { invalid, type FieldError } from '../apimachinery/validation/field-error.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { structuralErrors } from '../schema/structural/structural.ts';
+import { validateCaBundle } from '../kinds/validation/certificate-data.ts';
+import { getObject, getObjects, getBool, getString } from '../apimachinery/field-accessors.ts';
+import type { Condition } from './conditions.ts';
+import { isConditionTrue, findCrdCondition } from './crd.ts';
 
 /**
  * Returns the Established condition to set. `isAccepted` is true if all requested names were

@@ -1,23 +1,23 @@
 // Watches CRDs and keeps the resource registry, type registry and watch caches in sync with the
 // established ones. A resource is registered synchronously with the cache update, so a client that
 // sees `Established` finds it served. Runs on every server.
-import { getObjects } from '../apimachinery/field-accessors.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { parseCrd, type ParsedCrd, findCrdCondition } from './crd.js';
+import { getObjects } from '../apimachinery/field-accessors.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { parseCrd, type ParsedCrd, findCrdCondition } from './crd.ts';
 import {
   buildCrdResources,
   buildStoredCrdResources,
   type CrdResources,
-} from './served-resources.js';
-import type { CrdState, Resource } from '../kinds/resource.js';
-import type { StoredEntry } from '../storage/cache/entry.js';
-import { startInformer } from '../storage/informer.js';
-import type { ResourceRegistry } from '../kinds/resource-registry.js';
-import type { TypeRegistry } from '../schema/type-registry.js';
-import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
-import type { WebhookConverter } from '../webhook-client/conversion-review.js';
-import type { Clock } from '../../runtime/time/clock.js';
+} from './served-resources.ts';
+import type { CrdState, Resource } from '../kinds/resource.ts';
+import type { StoredEntry } from '../storage/cache/entry.ts';
+import { startInformer } from '../storage/informer.ts';
+import type { ResourceRegistry } from '../kinds/resource-registry.ts';
+import type { TypeRegistry } from '../schema/type-registry.ts';
+import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.ts';
+import type { WebhookConverter } from '../webhook-client/conversion-review.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
 
 interface CrdServerDeps {
   readonly resources: ResourceRegistry;

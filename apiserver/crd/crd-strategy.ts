@@ -1,12 +1,12 @@
 // The REST strategy for CRDs: defaulting, validation, immutable fields, and the finalizer that
 // keeps a CRD until its custom resources are deleted.
-import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.js';
-import { cloneJson } from '../apimachinery/json/json.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { isRequestUri } from '../apimachinery/go-url.js';
-import type { Kind } from '../kinds/kind.js';
-import { validateCaBundle } from '../kinds/validation/certificate-data.js';
-import { immutable } from '../kinds/validation/validators.js';
+import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.ts';
+import { cloneJson } from '../apimachinery/json/json.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { isRequestUri } from '../apimachinery/go-url.ts';
+import type { Kind } from '../kinds/kind.ts';
+import { validateCaBundle } from '../kinds/validation/certificate-data.ts';
+import { immutable } from '../kinds/validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -14,16 +14,16 @@ import {
   getBool,
   getString,
   getStrings,
-} from '../apimachinery/field-accessors.js';
-import { setCondition } from './conditions.js';
-import { validateCrdNames, validateCrdSize, validateCrdSpec } from './validation/spec.js';
-import { schemaWarnings } from './schema-warnings.js';
-import { getConversionCaBundle } from './crd-conditions.js';
-import { validateCrdRules } from './validation/schema.js';
-import { crdFromV1beta1 } from './v1beta1-conversion.js';
-import { isConditionTrue } from './crd.js';
-import { validateFixedName } from '../kinds/validation/value-validators.js';
-import { untouched } from '../kinds/validation/ratcheting.js';
+} from '../apimachinery/field-accessors.ts';
+import { setCondition } from './conditions.ts';
+import { validateCrdNames, validateCrdSize, validateCrdSpec } from './validation/spec.ts';
+import { schemaWarnings } from './schema-warnings.ts';
+import { getConversionCaBundle } from './crd-conditions.ts';
+import { validateCrdRules } from './validation/schema.ts';
+import { crdFromV1beta1 } from './v1beta1-conversion.ts';
+import { isConditionTrue } from './crd.ts';
+import { validateFixedName } from '../kinds/validation/value-validators.ts';
+import { untouched } from '../kinds/validation/ratcheting.ts';
 
 export const cleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io';
 

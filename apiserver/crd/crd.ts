@@ -1,8 +1,8 @@
 // A typed view of a stored CRD. Absent fields read as Go's zero values. The object was validated
 // before it was stored.
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import type { ScalePaths } from '../kinds/resource.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import type { ScalePaths } from '../kinds/resource.ts';
 import {
   getObject,
   getObjects,
@@ -11,7 +11,7 @@ import {
   getOptionalString,
   getString,
   getStrings,
-} from '../apimachinery/field-accessors.js';
+} from '../apimachinery/field-accessors.ts';
 
 export interface CrdNames {
   readonly plural: string;

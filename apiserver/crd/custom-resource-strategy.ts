@@ -1,12 +1,12 @@
 // The REST strategy for custom resources: CEL rules, scale validation, and the status subresource,
 // which makes status writable only through /status.
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { Strategy } from '../kinds/resource.js';
-import { scaleErrors, scaleStatusErrors } from './scale-paths.js';
-import { keepStatus } from '../kinds/validation/status.js';
-import type { CrdVersion } from './crd.js';
-import { validateCelRules } from './cel-validation/validate-object.js';
-import { hasRules } from './cel-validation/compiled-rules.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { Strategy } from '../kinds/resource.ts';
+import { scaleErrors, scaleStatusErrors } from './scale-paths.ts';
+import { keepStatus } from '../kinds/validation/status.ts';
+import type { CrdVersion } from './crd.ts';
+import { validateCelRules } from './cel-validation/validate-object.ts';
+import { hasRules } from './cel-validation/compiled-rules.ts';
 
 export const customResourceStrategy = ({ hasStatus, scale, schema }: CrdVersion): Strategy => ({
   ...(schema !== undefined && hasRules(schema)

@@ -1,11 +1,11 @@
 // Evaluates the JSONPath of kubectl and of printer columns, such as `.spec.items[0].name` or
 // `.status.conditions[?(@.type=="Ready")].status`. Each step maps a list of values to the next. A
 // missing field yields nothing, but a step that does not fit a value's type is an error.
-import { goJson } from '../apimachinery/json/go-json.js';
-import { ownValue } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
-import { compareUtf8 } from '../apimachinery/utf8-compare.js';
-import { sortedEntries } from '../patch/managed-fields/go-format.js';
+import { goJson } from '../apimachinery/json/go-json.ts';
+import { ownValue } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.ts';
+import { compareUtf8 } from '../apimachinery/utf8-compare.ts';
+import { sortedEntries } from '../patch/managed-fields/go-format.ts';
 import {
   FloatLiteral,
   JsonPathError,
@@ -14,9 +14,9 @@ import {
   type Path,
   type Slice,
   type Step,
-} from './json-path-parser.js';
+} from './json-path-parser.ts';
 
-export { JsonPathError } from './json-path-parser.js';
+export { JsonPathError } from './json-path-parser.ts';
 
 /** An index is beyond the end of a list. */
 export class JsonPathBoundsError extends JsonPathError {}

@@ -1,19 +1,19 @@
 // Builds the Table columns of a custom resource: NAME, followed by the CRD's
 // additionalPrinterColumns or, if it has none, AGE. A value that does not match its column's type
 // is left empty. Follows the tableconvertor package of apiextensions-apiserver.
-import { type Json, type JsonObject, isJsonNumber } from '../apimachinery/kube-object.js';
-import { parseTime } from '../apimachinery/time.js';
-import { nameColumn } from '../kinds/columns/cells.js';
-import { ageOf } from '../kinds/columns/duration.js';
-import type { Cell, Column } from '../kinds/resource.js';
-import type { CrdPrinterColumn } from './crd.js';
+import { type Json, type JsonObject, isJsonNumber } from '../apimachinery/kube-object.ts';
+import { parseTime } from '../apimachinery/time.ts';
+import { nameColumn } from '../kinds/columns/cells.ts';
+import { ageOf } from '../kinds/columns/duration.ts';
+import type { Cell, Column } from '../kinds/resource.ts';
+import type { CrdPrinterColumn } from './crd.ts';
 import {
   formatResult,
   JsonPathError,
   parseJsonPath,
   JsonPathBudget,
   type JsonPath,
-} from './json-path.js';
+} from './json-path.ts';
 
 const ageColumn: CrdPrinterColumn = {
   name: 'Age',

@@ -1,9 +1,9 @@
 // Reads and validates the fields behind the scale subresource. Paths are dot-separated field names
 // such as `.spec.replicas`; the leading dot is optional.
-import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { goType, goValue } from '../patch/managed-fields/go-format.js';
-import type { ScalePaths } from '../kinds/resource.js';
+import { invalid, type FieldError } from '../apimachinery/validation/field-error.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import { goType, goValue } from '../patch/managed-fields/go-format.ts';
+import type { ScalePaths } from '../kinds/resource.ts';
 
 export const splitScalePath = (path: string): string[] =>
   path.split('.').filter((field) => field !== '');

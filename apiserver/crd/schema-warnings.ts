@@ -1,15 +1,15 @@
 // Warnings about the schemas of a valid CRD.
-import { equalJson } from '../apimachinery/json/json.js';
-import { getObject, getObjects } from '../apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import type { Release } from '../releases/release.js';
-import { walkSchema, type LocatedNode } from '../schema/structural/schema-path.js';
+import { equalJson } from '../apimachinery/json/json.ts';
+import { getObject, getObjects } from '../apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import type { Release } from '../releases/release.ts';
+import { walkSchema, type LocatedNode } from '../schema/structural/schema-path.ts';
 import {
   hasUnrecognizedFormat,
   numberFormat,
-} from '../schema/structural/value-validation/formats.js';
-import { findUnfitBounds } from '../schema/structural/value-validation/number-range.js';
+} from '../schema/structural/value-validation/formats.ts';
+import { findUnfitBounds } from '../schema/structural/value-validation/number-range.ts';
 
 function* schemaNodes(crd: KubeObject | undefined): Generator<LocatedNode> {
   for (const [index, version] of getObjects(crd, 'spec', 'versions').entries()) {

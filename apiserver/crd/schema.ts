@@ -1,10 +1,10 @@
 // Converts the schema of a CRD version into an entry for the type registry. Drops unsupported
 // keywords, and uses the same OpenAPI definition name as kube-apiserver.
-import type { Json } from '../apimachinery/kube-object.js';
-import { type SchemaNode, isEmbeddedResource } from '../apimachinery/schema-node.js';
-import { prunedDefault, prunedMetadata } from '../schema/structural/metadata-defaults.js';
-import type { SchemaName } from '../kinds/resource.js';
-import type { ParsedCrd, CrdVersion } from './crd.js';
+import type { Json } from '../apimachinery/kube-object.ts';
+import { type SchemaNode, isEmbeddedResource } from '../apimachinery/schema-node.ts';
+import { prunedDefault, prunedMetadata } from '../schema/structural/metadata-defaults.ts';
+import type { SchemaName } from '../kinds/resource.ts';
+import type { ParsedCrd, CrdVersion } from './crd.ts';
 
 /** `stable.example.com`, `v1`, `Widget` -> `com.example.stable.v1.Widget`. */
 export function customSchemaName(group: string, version: string, kind: string): SchemaName {

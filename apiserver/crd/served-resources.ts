@@ -1,16 +1,16 @@
 // Builds the resource descriptors and schemas for the versions of a CRD. All versions share one
 // storage path and are written in the storage version. On read, each version prunes and defaults by
 // its own schema.
-import { goJson } from '../apimachinery/json/go-json.js';
-import { cloneJson } from '../apimachinery/json/json.js';
-import { type KubeObject, apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import { coerceStored } from '../schema/structural/coerce-stored.js';
-import { typeOf } from '../schema/compile-type.js';
-import type { TypeRegistry } from '../schema/type-registry.js';
-import { prune } from '../schema/prune.js';
-import { compareVersions } from '../kinds/resource-registry.js';
-import type { WebhookConverter } from '../webhook-client/conversion-review.js';
+import { goJson } from '../apimachinery/json/go-json.ts';
+import { cloneJson } from '../apimachinery/json/json.ts';
+import { type KubeObject, apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import { coerceStored } from '../schema/structural/coerce-stored.ts';
+import { typeOf } from '../schema/compile-type.ts';
+import type { TypeRegistry } from '../schema/type-registry.ts';
+import { prune } from '../schema/prune.ts';
+import { compareVersions } from '../kinds/resource-registry.ts';
+import type { WebhookConverter } from '../webhook-client/conversion-review.ts';
 import {
   type Converter,
   type CrdState,
@@ -20,12 +20,12 @@ import {
   type Subresource,
   type Verb,
   allVerbs,
-} from '../kinds/resource.js';
-import { getString } from '../apimachinery/field-accessors.js';
-import { buildPrinterColumns, selectableFieldGetter } from './printer-columns.js';
-import type { ParsedCrd, CrdVersion } from './crd.js';
-import { customSchemaName, buildCrdVersionSchema } from './schema.js';
-import { customResourceStrategy } from './custom-resource-strategy.js';
+} from '../kinds/resource.ts';
+import { getString } from '../apimachinery/field-accessors.ts';
+import { buildPrinterColumns, selectableFieldGetter } from './printer-columns.ts';
+import type { ParsedCrd, CrdVersion } from './crd.ts';
+import { customSchemaName, buildCrdVersionSchema } from './schema.ts';
+import { customResourceStrategy } from './custom-resource-strategy.ts';
 
 export interface CrdResources {
   /** One descriptor per served version. */

@@ -1,14 +1,14 @@
 // kube-apiserver stores CRDs as apiextensions.k8s.io/v1beta1, although it serves only v1. That
 // version keeps a setting at the top of the spec when all versions of the CRD share it.
-import { cloneJson } from '../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import { cloneJson } from '../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
 import {
   getObject,
   getObjects,
   getOrCreateObject,
   getString,
   getStrings,
-} from '../apimachinery/field-accessors.js';
+} from '../apimachinery/field-accessors.ts';
 
 /** Maps each shared field of a v1beta1 spec to its name within a version. */
 const sharedFields: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 // The encryption providers. Their formats match kube-apiserver's, so either server can read the
 // other's etcd. AES-GCM authenticates `storeKey` as additional data.
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
-import { loadOnDemand } from '../../runtime/process/file-descriptors.js';
+import { loadOnDemand } from '../../runtime/process/file-descriptors.ts';
 
 const loadSalsa = loadOnDemand(() => import('@noble/ciphers/salsa.js'));
 

@@ -4,10 +4,10 @@ import {
   largeObjectBytes,
   yieldToEventLoop,
   yieldIfOverBudget,
-} from '../../runtime/scheduler/yield.js';
-import { StoreDecorator } from '../storage/store-decorator.js';
-import type { DecryptingStore } from '../storage/decryption-state.js';
-import { decodeKey } from '../storage/keys.js';
+} from '../../runtime/scheduler/yield.ts';
+import { StoreDecorator } from '../storage/store-decorator.ts';
+import type { DecryptingStore } from '../storage/decryption-state.ts';
+import { decodeKey } from '../storage/keys.ts';
 import type {
   KeyValue,
   KeyValueStore,
@@ -20,13 +20,13 @@ import type {
   WatchBatch,
   WatchEvent,
   WatchQuery,
-} from '../../store/index.js';
+} from '../../store/index.ts';
 import {
   decryptValue,
   encryptValue,
   type EncryptionKeyLookup,
   type EncryptedResource,
-} from './value-transformer.js';
+} from './value-transformer.ts';
 
 export interface EncryptionDeps {
   /** Returns the current keys, which change when the configuration is reloaded. */

@@ -7,19 +7,19 @@ import {
   stringFields,
   configApiVersions,
   type ConfigKind,
-} from '../apimachinery/config-file.js';
-import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.js';
-import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
+} from '../apimachinery/config-file.ts';
+import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.ts';
+import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.ts';
 import {
   getObject,
   getObjects,
   getString,
   getStrings as textsIn,
-} from '../apimachinery/field-accessors.js';
-import { cipherKinds, type CipherName } from './ciphers.js';
-import { identityFingerprint, type KeySummary } from './key-summary.js';
-import { matchesResource, resourceErrors } from './resource-patterns.js';
-import type { EncryptionKeyLookup, EncryptionKey } from './value-transformer.js';
+} from '../apimachinery/field-accessors.ts';
+import { cipherKinds, type CipherName } from './ciphers.ts';
+import { identityFingerprint, type KeySummary } from './key-summary.ts';
+import { matchesResource, resourceErrors } from './resource-patterns.ts';
+import type { EncryptionKeyLookup, EncryptionKey } from './value-transformer.ts';
 
 const keysShape = struct('KeysConfiguration', {
   keys: { list: struct('Key', stringFields('name', 'secret')) },

@@ -1,3 +1,3 @@
 // The entry point that is loaded when --encryption-provider-config is set.
-export { readEncryptionConfig, summarizeEncryptionConfig } from './encryption-config.js';
-export { EncryptingStore } from './encrypting-store.js';
+export { readEncryptionConfig, summarizeEncryptionConfig } from './encryption-config.ts';
+export { EncryptingStore } from './encrypting-store.ts';

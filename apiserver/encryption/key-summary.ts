@@ -1,6 +1,6 @@
 // Compares the encryption configurations of two servers that share a store.
-import { matchesResource, parsePattern } from './resource-patterns.js';
-import type { EncryptedResource } from './value-transformer.js';
+import { matchesResource, parsePattern } from './resource-patterns.ts';
+import type { EncryptedResource } from './value-transformer.ts';
 
 /**
  * The entries of an EncryptionConfiguration, with a fingerprint for each key. Like a ciphertext, a

@@ -1,7 +1,7 @@
 // Matches and validates the resource patterns of an EncryptionConfiguration: `secrets`,
 // `widgets.example.com`, `*.apps`, `*.` (the core group) and `*.*` (all resources).
-import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
-import type { EncryptedResource } from './value-transformer.js';
+import { invalid, type FieldError } from '../apimachinery/validation/field-error.ts';
+import type { EncryptedResource } from './value-transformer.ts';
 
 interface Pattern {
   readonly plural: string;

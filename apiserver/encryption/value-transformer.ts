@@ -1,9 +1,9 @@
 // Encrypts and decrypts stored values. A resource's first key is used for writes, and all of its
 // keys for reads. A value written with another key is stale, so even a no-op update rewrites it.
-import { concatUnpooled } from '../../runtime/memory/unpooled.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { isEncrypted, markStale, markUndecryptable } from '../storage/decryption-state.js';
-import type { Cipher } from './ciphers.js';
+import { concatUnpooled } from '../../runtime/memory/unpooled.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { isEncrypted, markStale, markUndecryptable } from '../storage/decryption-state.ts';
+import type { Cipher } from './ciphers.ts';
 
 /** One provider key. `cipher` is undefined for the identity provider. */
 export interface EncryptionKey {

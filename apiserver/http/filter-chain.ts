@@ -1,24 +1,24 @@
 // The HTTP filter chain. Every request passes through these filters in order and then reaches the
 // handler. Only filters that return a promise are awaited.
-import type { Authenticator } from '../auth/authentication/authenticator.js';
-import type { Authorizer } from '../auth/authorization/authorizer.js';
-import type { FaultInjector, Trace } from '../../store/index.js';
-import type { RequestContext, Handler, Reply, Filter } from './request-context.js';
-import type { AuditLog } from './audit/audit-log.js';
-import type { FlowController } from './flow-control/controller.js';
-import { audit, withAuditFlush, withFailedAuthenticationAudit } from './filters/audit.js';
-import { authenticate, type AnonymousMode, type IdentifyJoiner } from './filters/authenticate.js';
-import { authorize } from './filters/authorize.js';
-import { setDeadline } from './filters/deadline.js';
-import { priorityAndFairness } from './filters/priority-and-fairness.js';
-import { breakpoint } from './filters/breakpoint.js';
-import { impersonate } from './filters/impersonate.js';
-import { rejectHistoricalWrites, parseRevisionPrefix } from './filters/time-travel.js';
-import { failureReply, type FailureLog } from './filters/error-to-status.js';
-import { parseRequestInfo, testControlsPrefix } from './filters/request-info.js';
-import { recordMetrics, type RequestMetrics } from './filters/request-metrics.js';
-import type { TestFailure } from '../apimachinery/test-control-types.js';
-import { parseTraceParent } from './trace-parent.js';
+import type { Authenticator } from '../auth/authentication/authenticator.ts';
+import type { Authorizer } from '../auth/authorization/authorizer.ts';
+import type { FaultInjector, Trace } from '../../store/index.ts';
+import type { RequestContext, Handler, Reply, Filter } from './request-context.ts';
+import type { AuditLog } from './audit/audit-log.ts';
+import type { FlowController } from './flow-control/controller.ts';
+import { audit, withAuditFlush, withFailedAuthenticationAudit } from './filters/audit.ts';
+import { authenticate, type AnonymousMode, type IdentifyJoiner } from './filters/authenticate.ts';
+import { authorize } from './filters/authorize.ts';
+import { setDeadline } from './filters/deadline.ts';
+import { priorityAndFairness } from './filters/priority-and-fairness.ts';
+import { breakpoint } from './filters/breakpoint.ts';
+import { impersonate } from './filters/impersonate.ts';
+import { rejectHistoricalWrites, parseRevisionPrefix } from './filters/time-travel.ts';
+import { failureReply, type FailureLog } from './filters/error-to-status.ts';
+import { parseRequestInfo, testControlsPrefix } from './filters/request-info.ts';
+import { recordMetrics, type RequestMetrics } from './filters/request-metrics.ts';
+import type { TestFailure } from '../apimachinery/test-control-types.ts';
+import { parseTraceParent } from './trace-parent.ts';
 
 /** The fields are set when the request log and the test controls are switched on. */
 export interface TestHooks {

@@ -1,7 +1,7 @@
 // Reads a whole request body, up to 3 MiB (apiserver's MaxRequestBodyBytes). The listener's request
 // timeout disconnects a client that stops sending.
-import { badRequest, entityTooLarge } from '../apimachinery/api-error.js';
-import type { RequestContext } from './request-context.js';
+import { badRequest, entityTooLarge } from '../apimachinery/api-error.ts';
+import type { RequestContext } from './request-context.ts';
 
 export const maxRequestBodyBytes = 3 * 1024 * 1024;
 

@@ -1,22 +1,22 @@
 // RequestContext holds the state of one request in the filter chain. Filters fill in its fields in
 // order, and nothing is attached to Node's request object. Reply describes a response as data,
 // which `writeReply` then sends.
-import type { TokenNotes } from '../auth/authentication/bearer-token.js';
-import type { Status } from '../apimachinery/api-error.js';
-import type { Json } from '../apimachinery/kube-object.js';
-import type { Resource } from '../kinds/resource.js';
-import { anonymous, type UserInfo } from '../apimachinery/user-info.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { HttpRequest, HttpResponse } from './transport/types.js';
-import type { Ticket } from './flow-control/priority-level.js';
-import type { Rest, RestReply, RestRequest } from '../rest/rest-request.js';
-import type { ListPage } from '../storage/cache/watch-cache-types.js';
-import type { ListLayout } from './response/list-body.js';
-import { auditIdOf, declaredBytes, originForm } from './request-headers.js';
-import type { RequestInfo } from './filters/request-info.js';
-import { tooManyRequests, type ApiError } from '../apimachinery/api-error.js';
-import type { Memory } from '../../runtime/memory/memory.js';
-import type { ResponseHold } from '../../runtime/memory/response-hold.js';
+import type { TokenNotes } from '../auth/authentication/bearer-token.ts';
+import type { Status } from '../apimachinery/api-error.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
+import type { Resource } from '../kinds/resource.ts';
+import { anonymous, type UserInfo } from '../apimachinery/user-info.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { HttpRequest, HttpResponse } from './transport/types.ts';
+import type { Ticket } from './flow-control/priority-level.ts';
+import type { Rest, RestReply, RestRequest } from '../rest/rest-request.ts';
+import type { ListPage } from '../storage/cache/watch-cache-types.ts';
+import type { ListLayout } from './response/list-body.ts';
+import { auditIdOf, declaredBytes, originForm } from './request-headers.ts';
+import type { RequestInfo } from './filters/request-info.ts';
+import { tooManyRequests, type ApiError } from '../apimachinery/api-error.ts';
+import type { Memory } from '../../runtime/memory/memory.ts';
+import type { ResponseHold } from '../../runtime/memory/response-hold.ts';
 
 export type Headers = Readonly<Record<string, string>>;
 

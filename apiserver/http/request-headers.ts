@@ -1,6 +1,6 @@
 // Helpers that read the request line and headers before routing.
 import { randomUUID } from 'node:crypto';
-import type { HttpRequest } from './transport/types.js';
+import type { HttpRequest } from './transport/types.ts';
 
 /**
  * Converts an absolute-form target (`GET https://host/path`), which servers must accept (RFC 9112

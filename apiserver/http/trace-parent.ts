@@ -1,7 +1,7 @@
 // Parses the `traceparent` and `tracestate` headers. A malformed header is treated as absent (W3C
 // Trace Context §3.2).
 import type { IncomingHttpHeaders } from 'node:http';
-import type { TraceParent } from '../../store/index.js';
+import type { TraceParent } from '../../store/index.ts';
 
 /** Matches version-traceId-spanId-flags. Later versions may append further fields. */
 const traceParentPattern = /^([\da-f]{2})-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})(-.*)?$/;

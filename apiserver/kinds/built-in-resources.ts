@@ -1,20 +1,20 @@
 // Builds the descriptors of built-in resources by joining schemas/resources.json with the
 // strategies in built-in-kinds.ts.
-import { createMemberReader, selectPath } from '../apimachinery/json/member-reader.js';
-import { qualifiedName } from '../apimachinery/api-error.js';
+import { createMemberReader, selectPath } from '../apimachinery/json/member-reader.ts';
+import { qualifiedName } from '../apimachinery/api-error.ts';
 import {
   apiVersionOf,
   parseApiVersion,
   type GroupVersionKind,
   type KubeObject,
-} from '../apimachinery/kube-object.js';
-import { typeOf } from '../schema/compile-type.js';
-import { kubernetesTypes } from '../schema/type-registry.js';
-import { fillZeros } from '../schema/zero-values.js';
-import { readPackageFile } from '../paths.js';
-import { defaultColumns, stringCell } from './columns/cells.js';
-import type { Kind } from './kind.js';
-import type { Resource, SchemaName, Subresource, Verb } from './resource.js';
+} from '../apimachinery/kube-object.ts';
+import { typeOf } from '../schema/compile-type.ts';
+import { kubernetesTypes } from '../schema/type-registry.ts';
+import { fillZeros } from '../schema/zero-values.ts';
+import { readPackageFile } from '../paths.ts';
+import { defaultColumns, stringCell } from './columns/cells.ts';
+import type { Kind } from './kind.ts';
+import type { Resource, SchemaName, Subresource, Verb } from './resource.ts';
 
 /** One entry of schemas/resources.json. */
 interface ResourceEntry {

@@ -1,5 +1,5 @@
 // Chooses the default StorageClass or IngressClass, for admission and for the volume binder.
-import type { ObjectMeta } from '../apimachinery/kube-object.js';
+import type { ObjectMeta } from '../apimachinery/kube-object.ts';
 
 export const defaultStorageClassAnnotations = [
   'storageclass.kubernetes.io/is-default-class',

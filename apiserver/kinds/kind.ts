@@ -1,8 +1,8 @@
 // Describes the behavior of a built-in kind, apart from its schema and verbs
 // (schemas/resources.json). Each kind defines one `Kind` and is registered in built-in-kinds.ts.
 // Omitted properties default to false or empty.
-import type { JsonObject } from '../apimachinery/kube-object.js';
-import type { Resource, StorageDescriptor, Strategy } from './resource.js';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
+import type { Resource, StorageDescriptor, Strategy } from './resource.ts';
 
 /** Properties that are copied to the resource descriptor. They are documented in resource.ts. */
 type DescriptorFields = Pick<

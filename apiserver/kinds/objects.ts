@@ -11,7 +11,7 @@ import type {
   PolicyV1,
   StorageV1,
 } from '../../schemas/built-in-types.js';
-import type { ObjectMeta, OwnerReference } from '../apimachinery/kube-object.js';
+import type { ObjectMeta, OwnerReference } from '../apimachinery/kube-object.ts';
 
 /** A cached object. It is shared, so it must not be mutated, and it has no managedFields. */
 export type Observed<T = unknown> = Omit<T, 'apiVersion' | 'kind' | 'metadata' | symbol> & {

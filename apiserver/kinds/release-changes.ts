@@ -6,19 +6,19 @@ import {
   getObjects,
   getString,
   isSet,
-} from '../apimachinery/field-accessors.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.js';
-import type { GateName } from '../releases/gates.js';
-import type { Release } from '../releases/release.js';
-import { crdColumns } from './apiextensions/columns.js';
-import { createHpaValidator } from './autoscaling/horizontal-pod-autoscaler.js';
-import { podSpecPaths, type PodSpecPath } from './core/pod/privileged.js';
-import type { Kind } from './kind.js';
-import { defaults, type Defaulter } from './validation/defaults.js';
-import { cronJobDefaults } from './batch/cron-job/cron-job.js';
-import { basicPodDefaults, templateDefaults } from './core/pod/defaults.js';
-import { completePodLevelResources } from './core/pod/pod-resources.js';
+} from '../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.ts';
+import type { GateName } from '../releases/gates.ts';
+import type { Release } from '../releases/release.ts';
+import { crdColumns } from './apiextensions/columns.ts';
+import { createHpaValidator } from './autoscaling/horizontal-pod-autoscaler.ts';
+import { podSpecPaths, type PodSpecPath } from './core/pod/privileged.ts';
+import type { Kind } from './kind.ts';
+import { defaults, type Defaulter } from './validation/defaults.ts';
+import { cronJobDefaults } from './batch/cron-job/cron-job.ts';
+import { basicPodDefaults, templateDefaults } from './core/pod/defaults.ts';
+import { completePodLevelResources } from './core/pod/pod-resources.ts';
 
 interface Change {
   /** A key of the table in built-in-kinds.ts. */

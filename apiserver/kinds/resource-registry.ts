@@ -1,7 +1,7 @@
 // A registry of all resources, indexed by URL path and by kind. CRDs add and remove entries
 // at run time. Every change increments `generation`, which invalidates derived documents.
-import { compareAscending } from '../../runtime/collections/compare.js';
-import type { Resource } from './resource.js';
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import type { Resource } from './resource.ts';
 
 export interface RegisteredGroup {
   /** The empty string is the core group. */

@@ -1,23 +1,23 @@
 // The resource descriptor, which drives everything that the server does for one served group,
 // version and resource. CRDs produce the same descriptors at run time. Kind-specific behavior lives
 // in its `Strategy`.
-import type { MemberReader } from '../apimachinery/json/member-reader.js';
-import type { FieldError } from '../apimachinery/validation/field-error.js';
+import type { MemberReader } from '../apimachinery/json/member-reader.ts';
+import type { FieldError } from '../apimachinery/validation/field-error.ts';
 import type {
   GroupVersionKind,
   Json,
   JsonObject,
   KubeObject,
-} from '../apimachinery/kube-object.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import type { StorageHooks } from '../storage/storage-hooks.js';
-import type { Allocation } from '../storage/storage-types.js';
-import type { StoredEntry } from '../storage/cache/entry.js';
-import type { WritePrecondition } from '../storage/preconditions.js';
-import type { SchemaName } from '../schema/type-registry.js';
-import type { NameKind } from '../apimachinery/validation/names.js';
-import type { Release } from '../releases/release.js';
-import type { Ratchet } from './validation/ratcheting.js';
+} from '../apimachinery/kube-object.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import type { StorageHooks } from '../storage/storage-hooks.ts';
+import type { Allocation } from '../storage/storage-types.ts';
+import type { StoredEntry } from '../storage/cache/entry.ts';
+import type { WritePrecondition } from '../storage/preconditions.ts';
+import type { SchemaName } from '../schema/type-registry.ts';
+import type { NameKind } from '../apimachinery/validation/names.ts';
+import type { Release } from '../releases/release.ts';
+import type { Ratchet } from './validation/ratcheting.ts';
 
 export const allVerbs = [
   'create',

@@ -1,8 +1,8 @@
 // Turns the cluster and user entries of a kubeconfig into what a connection needs.
-import { readSettingsText, type ReadText } from '../apimachinery/settings-text.js';
-import { decodeText } from '../apimachinery/text-encoding.js';
-import { findPemLayoutError } from '../pki/pem-file.js';
-import type { ClientConfig, User } from './kubeconfig.js';
+import { readSettingsText, type ReadText } from '../apimachinery/settings-text.ts';
+import { decodeText } from '../apimachinery/text-encoding.ts';
+import { findPemLayoutError } from '../pki/pem-file.ts';
+import type { ClientConfig, User } from './kubeconfig.ts';
 
 /** Each character of a value stands for one byte, which is how Node.js sends headers. */
 export type RequestHeaders = Readonly<Record<string, string | string[]>>;

@@ -1,10 +1,10 @@
 // Loads kubeconfig files, for the CLI and for the server's webhooks.
 import type { X509Certificate } from 'node:crypto';
 import { basename, dirname, resolve } from 'node:path';
-import { readSettingsFile } from '../../runtime/files/read-input.js';
-import { setKey } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { readDocuments } from '../apimachinery/manifest-reader.js';
+import { readSettingsFile } from '../../runtime/files/read-input.ts';
+import { setKey } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import { readDocuments } from '../apimachinery/manifest-reader.ts';
 
 export interface Cluster {
   readonly server?: string;

@@ -1,12 +1,12 @@
 // The part of a client that differs between the in-process client and the one over HTTPS.
-import type { Json } from '../apimachinery/kube-object.js';
+import type { Json } from '../apimachinery/kube-object.ts';
 import type {
   CallOptions,
   ObjectList,
   Stored,
   WatchEvent,
-} from '../apimachinery/local-client-types.js';
-import type { Target } from './target.js';
+} from '../apimachinery/local-client-types.ts';
+import type { Target } from './target.ts';
 
 /** One API request. */
 export interface Call extends CallOptions {

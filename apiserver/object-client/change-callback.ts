@@ -1,7 +1,7 @@
 // Interprets the result of a `change` callback, which mutates its argument or returns a new object.
 import { isDeepStrictEqual } from 'node:util';
-import { badRequest } from '../apimachinery/api-error.js';
-import type { Stored } from '../apimachinery/local-client-types.js';
+import { badRequest } from '../apimachinery/api-error.ts';
+import type { Stored } from '../apimachinery/local-client-types.ts';
 
 /**
  * Returns the object to write. `before` returns a fresh copy of the original. Callbacks such as `({

@@ -1,6 +1,6 @@
 // Checks the arguments that a library user passes to a client. JavaScript callers have no compiler,
 // and a misspelled or misplaced option would make a call read, write or delete more than it says.
-import { isRecord } from '../../runtime/options/fields.js';
+import { isRecord } from '../../runtime/options/fields.ts';
 import {
   aFunction,
   aSignal,
@@ -9,11 +9,11 @@ import {
   formatOptionValue,
   oneOfTypes,
   type OptionType,
-} from '../../runtime/options/option-validation.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { badRequest } from '../apimachinery/api-error.js';
-import type { KindRef, ObjectRef, Selectors } from '../apimachinery/local-client-types.js';
-import { assertKindRef, nameOf } from './target.js';
+} from '../../runtime/options/option-validation.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { badRequest } from '../apimachinery/api-error.ts';
+import type { KindRef, ObjectRef, Selectors } from '../apimachinery/local-client-types.ts';
+import { assertKindRef, nameOf } from './target.ts';
 
 type OptionTypes = Readonly<Record<string, OptionType>>;
 

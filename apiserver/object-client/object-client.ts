@@ -1,8 +1,8 @@
 // Turns the methods of a client into API calls, for the in-process client and for
 // `frontdesk/client`. The contract is documented in apimachinery/local-client-types.ts.
-import { ApiError, badRequest } from '../apimachinery/api-error.js';
-import { JsonSyntaxError, toJson } from '../apimachinery/json/json.js';
-import type { Json } from '../apimachinery/kube-object.js';
+import { ApiError, badRequest } from '../apimachinery/api-error.ts';
+import { JsonSyntaxError, toJson } from '../apimachinery/json/json.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
 import type {
   ApplyOptions,
   CallOptions,
@@ -23,11 +23,11 @@ import type {
   WatchEvent,
   WatchOptions,
   WriteOptions,
-} from '../apimachinery/local-client-types.js';
-import { patchMediaTypes } from '../apimachinery/patch-media-types.js';
-import type { Call, ClientBackend } from './backend.js';
-import { changedObject } from './change-callback.js';
-import { collectionTarget, objectTarget, type Target } from './target.js';
+} from '../apimachinery/local-client-types.ts';
+import { patchMediaTypes } from '../apimachinery/patch-media-types.ts';
+import type { Call, ClientBackend } from './backend.ts';
+import { changedObject } from './change-callback.ts';
+import { collectionTarget, objectTarget, type Target } from './target.ts';
 
 /** The number of attempts after which `change` gives up on conflicts. */
 const maxAttempts = 100;

@@ -1,9 +1,9 @@
 // The client that library users get from `connect()` and `cluster.client()`. It checks each call's
 // arguments, and rejects unknown fields in whole objects. frontdesk's own code is typed, so it uses
 // an ObjectClient directly.
-import { deduplicate } from '../../runtime/collections/deduplicate.js';
-import { formatOptionValue } from '../../runtime/options/option-validation.js';
-import { badRequest } from '../apimachinery/api-error.js';
+import { deduplicate } from '../../runtime/collections/deduplicate.ts';
+import { formatOptionValue } from '../../runtime/options/option-validation.ts';
+import { badRequest } from '../apimachinery/api-error.ts';
 import type {
   DeleteOptions,
   KindRef,
@@ -11,7 +11,7 @@ import type {
   ObjectRef,
   Subresource,
   WriteOptions,
-} from '../apimachinery/local-client-types.js';
+} from '../apimachinery/local-client-types.ts';
 import {
   aName,
   checkDeletionScope,
@@ -20,7 +20,7 @@ import {
   checkOptions,
   checkRef,
   optionTypes,
-} from './check-arguments.js';
+} from './check-arguments.ts';
 
 /** The methods need no `this`, so a caller can destructure them. A failed check rejects. */
 export const publicClient = (client: LocalClient): LocalClient => ({

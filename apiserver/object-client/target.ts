@@ -1,8 +1,8 @@
 // Reads the kind, namespace and name that a call addresses. Arguments are checked at run time,
 // because callers may use plain JavaScript.
 import { inspect } from 'node:util';
-import { ApiError, badRequest } from '../apimachinery/api-error.js';
-import type { KindRef, ObjectRef } from '../apimachinery/local-client-types.js';
+import { ApiError, badRequest } from '../apimachinery/api-error.ts';
+import type { KindRef, ObjectRef } from '../apimachinery/local-client-types.ts';
 
 export interface Target {
   readonly apiVersion: string;

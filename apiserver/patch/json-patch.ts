@@ -1,18 +1,18 @@
 // JSON Patch (RFC 6902) with kube-apiserver's deviations: `replace` and `copy` treat a missing
 // property as null, `add` cannot replace the whole document, and negative indexes count from the
 // end. Neither the target nor the patch is mutated.
-import { ApiError, badRequest, entityTooLarge } from '../apimachinery/api-error.js';
+import { ApiError, badRequest, entityTooLarge } from '../apimachinery/api-error.ts';
 import {
   cloneJson,
   equalJson,
   maxManagedFieldsDepth,
   stringifyJson,
   ownValue,
-} from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import * as pointer from './json-pointer.js';
-import { inapplicablePatchError } from './patch-errors.js';
+} from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import * as pointer from './json-pointer.ts';
+import { inapplicablePatchError } from './patch-errors.ts';
 
 export const maxJsonPatchOperations = 10_000;
 /**

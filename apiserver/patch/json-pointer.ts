@@ -1,8 +1,8 @@
 // JSON Pointer (RFC 6901) as kube-apiserver's JSON Patch library interprets it: text before the
 // first `/` is ignored, negative array indexes count from the end, and a missing property is not an
 // error.
-import { ownValue, setKey } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { ownValue, setKey } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
 
 export type Container = JsonObject | Json[];
 

@@ -1,9 +1,9 @@
 // JSON Merge Patch (RFC 7386): null removes a property, objects are merged, and everything else is
 // replaced. Neither argument is mutated; the result shares structure with both.
-import { badRequest } from '../apimachinery/api-error.js';
-import { ownValue, setKey } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { entriesPerStep, type Incremental } from '../apimachinery/incremental.js';
+import { badRequest } from '../apimachinery/api-error.ts';
+import { ownValue, setKey } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import { entriesPerStep, type Incremental } from '../apimachinery/incremental.ts';
 
 /**
  * Applies a merge patch.

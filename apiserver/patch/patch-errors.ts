@@ -1,7 +1,7 @@
 // Patch errors with kube-apiserver's status codes and messages: 400 for a malformed patch, 422 for
 // one that does not apply to the object, and 500 for one that is invalid for the type.
-import { ApiError, badRequest } from '../apimachinery/api-error.js';
-import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.js';
+import { ApiError, badRequest } from '../apimachinery/api-error.ts';
+import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.ts';
 
 /** Returns kube-apiserver's generic 422 error. The reason is logged but not sent to the client. */
 export function inapplicablePatchError(reason: string, cause: Error = new Error(reason)): ApiError {

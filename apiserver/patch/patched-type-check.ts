@@ -1,13 +1,13 @@
 // Checks that an object still matches its type after a strategic merge patch. kube-apiserver
 // detects mismatches when it converts the result to a Go struct, and the messages match: "cannot
 // restore map from string".
-import { ownValue } from '../apimachinery/json/json.js';
-import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { entriesPerStep, type Incremental } from '../apimachinery/incremental.js';
-import { redactIfSecret } from '../apimachinery/redacted.js';
-import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
-import { goKind, goValue } from './managed-fields/go-format.js';
+import { ownValue } from '../apimachinery/json/json.ts';
+import { invalid, invalidObject } from '../apimachinery/validation/field-error.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import { entriesPerStep, type Incremental } from '../apimachinery/incremental.ts';
+import { redactIfSecret } from '../apimachinery/redacted.ts';
+import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.ts';
+import { goKind, goValue } from './managed-fields/go-format.ts';
 
 /**
  * Checks the patched object. Values that it shares with `target` are skipped as already valid.

@@ -1,12 +1,12 @@
 // Parses the directives in one map of a strategic merge patch. `$patch` and `$retainKeys` apply to
 // the map itself; `$setElementOrder/NAME` and `$deleteFromPrimitiveList/NAME` apply to its list
 // NAME.
-import { badRequest } from '../apimachinery/api-error.js';
-import { ownValue } from '../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../apimachinery/kube-object.js';
-import { forEachIncrementally, type Incremental } from '../apimachinery/incremental.js';
-import { goKind, goValue } from './managed-fields/go-format.js';
-import { unclassifiedError } from './patch-errors.js';
+import { badRequest } from '../apimachinery/api-error.ts';
+import { ownValue } from '../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../apimachinery/kube-object.ts';
+import { forEachIncrementally, type Incremental } from '../apimachinery/incremental.ts';
+import { goKind, goValue } from './managed-fields/go-format.ts';
+import { unclassifiedError } from './patch-errors.ts';
 
 export interface FieldPatch {
   /** The patch's value for the field itself. */

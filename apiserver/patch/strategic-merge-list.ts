@@ -1,12 +1,12 @@
 // Merges lists in a strategic merge patch. Objects are identified by their merge key, and scalars
 // by value. A key can have several items: a Service may list port 53 for both UDP and TCP.
-import { badRequest } from '../apimachinery/api-error.js';
-import { ownValue } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
-import { forEachIncrementally, type Incremental } from '../apimachinery/incremental.js';
-import { goType, goValue } from './managed-fields/go-format.js';
-import { formatGoString, unknownDirective } from './strategic-merge-directives.js';
-import { unclassifiedError, inapplicablePatchError } from './patch-errors.js';
+import { badRequest } from '../apimachinery/api-error.ts';
+import { ownValue } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.ts';
+import { forEachIncrementally, type Incremental } from '../apimachinery/incremental.ts';
+import { goType, goValue } from './managed-fields/go-format.ts';
+import { formatGoString, unknownDirective } from './strategic-merge-directives.ts';
+import { unclassifiedError, inapplicablePatchError } from './patch-errors.ts';
 
 export interface ListPatch {
   readonly before: readonly Json[];

@@ -1,23 +1,23 @@
 // Strategic merge patch: a merge patch guided by the object's type, which says which lists are
 // merged by key. Keys that start with `$` are directives, for changes that merging cannot express.
-import { entityTooLarge } from '../apimachinery/api-error.js';
-import { ownValue, setKey } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { entityTooLarge } from '../apimachinery/api-error.ts';
+import { ownValue, setKey } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
 import {
   forEachIncrementally,
   entriesPerStep,
   type Incremental,
-} from '../apimachinery/incremental.js';
-import { anything, type Field, type Type } from '../apimachinery/compiled-type.js';
-import { unclassifiedError } from './patch-errors.js';
-import { assertPatchedType } from './patched-type-check.js';
-import { assertOrdered, mergeList, formatGoType, type MergeItem } from './strategic-merge-list.js';
+} from '../apimachinery/incremental.ts';
+import { anything, type Field, type Type } from '../apimachinery/compiled-type.ts';
+import { unclassifiedError } from './patch-errors.ts';
+import { assertPatchedType } from './patched-type-check.ts';
+import { assertOrdered, mergeList, formatGoType, type MergeItem } from './strategic-merge-list.ts';
 import {
   parseFieldPatches,
   applyRetainKeys,
   applyPatchDirective,
   type FieldPatch,
-} from './strategic-merge-directives.js';
+} from './strategic-merge-directives.ts';
 
 /**
  * Applies a strategic merge patch. Mutates neither argument; the result may share structure with

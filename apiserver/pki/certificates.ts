@@ -3,7 +3,7 @@
 // would slow every startCluster(). This module is imported only when a certificate is needed.
 import { createECDH, createPrivateKey, createPublicKey, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';
-import { contentOf } from './der-reader.js';
+import { contentOf } from './der-reader.ts';
 import {
   bitString,
   oid,
@@ -17,9 +17,9 @@ import {
   time,
   booleanTrue,
   type Der,
-} from './der-writer.js';
-import { isIpSan } from './serving-sans.js';
-import { computeKeyIdentifier, createSigner, getSigner, signers, type Signer } from './signer.js';
+} from './der-writer.ts';
+import { isIpSan } from './serving-sans.ts';
+import { computeKeyIdentifier, createSigner, getSigner, signers, type Signer } from './signer.ts';
 
 /** A certificate and its private key, in PEM. */
 export interface KeyPair {

@@ -9,7 +9,7 @@
 //
 // A CRL is parsed synchronously whenever its file changes, so a long list blocks the event loop.
 import type { AsnType } from 'asn1js';
-import { loadAsn1 } from './asn1.js';
+import { loadAsn1 } from './asn1.ts';
 
 /**
  * Parses a CRL in PEM or DER and returns its normalized serial numbers. Throws if the file is not a

@@ -3,8 +3,8 @@
 import { createPublicKey, verify } from 'node:crypto';
 import type { CertificationRequest } from '@peculiar/asn1-csr';
 import type { AttributeValue, GeneralName } from '@peculiar/asn1-x509';
-import { pemBlocks } from '../apimachinery/pem.js';
-import { loadAsn1 } from './asn1.js';
+import { pemBlocks } from '../apimachinery/pem.ts';
+import { loadAsn1 } from './asn1.ts';
 
 export type SanType = 'DNS' | 'Email' | 'IP' | 'URI' | 'other';
 

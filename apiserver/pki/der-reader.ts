@@ -1,6 +1,6 @@
 // Splits DER values (ITU-T X.690) that OpenSSL has already parsed, so it validates nothing. The
 // ASN.1 packages would slow every start, and would not return the original bytes.
-import type { Der } from './der-writer.js';
+import type { Der } from './der-writer.ts';
 
 /** Returns where the content of the first value in `bytes` starts and ends. */
 function locateContent(bytes: Der): { readonly start: number; readonly end: number } {

@@ -1,9 +1,9 @@
 // Generates a kubeconfig with one cluster, user and context and with embedded certificates. The
 // file is readable only by its owner.
 import { dirname } from 'node:path';
-import { ensureDirectory } from '../../store/index.js';
-import type { KeyPair } from './certificates.js';
-import { writePrivate } from './pki.js';
+import { ensureDirectory } from '../../store/index.ts';
+import type { KeyPair } from './certificates.ts';
+import { writePrivate } from './pki.ts';
 
 /** The name of the cluster and of the context. */
 export const clusterName = 'frontdesk';

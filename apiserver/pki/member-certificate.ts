@@ -5,10 +5,10 @@
 // role consists of two things that no signer grants: the group, and both usages in one certificate.
 // The second also excludes what a release that did not reserve the group has signed.
 import { X509Certificate } from 'node:crypto';
-import { mastersGroup, membersGroup } from '../apimachinery/user-info.js';
-import type { KeyPair } from './certificates.js';
-import { caCommonName } from './pki.js';
-import { subjectNames } from './subject-names.js';
+import { mastersGroup, membersGroup } from '../apimachinery/user-info.ts';
+import type { KeyPair } from './certificates.ts';
+import { caCommonName } from './pki.ts';
+import { subjectNames } from './subject-names.ts';
 
 /**
  * The name in every member's certificate, and the TLS server name that asks for it. An address would
@@ -24,7 +24,7 @@ const requiredUsages = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
  * separates the members. Its chain includes the CA, which a joining member compares with its token.
  */
 export async function issueMemberCertificate(ca: KeyPair): Promise<KeyPair> {
-  const { createPeerCertificate } = await import('./certificates.js');
+  const { createPeerCertificate } = await import('./certificates.ts');
   const { validFrom, validTo } = new X509Certificate(ca.certificate);
   const validity = { notBeforeMs: Date.parse(validFrom), notAfterMs: Date.parse(validTo) };
   const subject = { commonName: 'frontdesk:member', organizations: [membersGroup, mastersGroup] };

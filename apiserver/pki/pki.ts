@@ -13,19 +13,19 @@ import {
 import { existsSync } from 'node:fs';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { isRecord } from '../../runtime/options/fields.js';
-import { dayMs } from '../../runtime/time/time-units.js';
-import { pemBlocks } from '../apimachinery/pem.js';
-import { decodeText } from '../apimachinery/text-encoding.js';
-import { mastersGroup } from '../apimachinery/user-info.js';
-import { ensureDirectory } from '../../store/index.js';
-import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
-import { isEncryptedKey } from './pem-file.js';
-import { isIpSan } from './serving-sans.js';
-import { loadOnDemand } from '../../runtime/process/file-descriptors.js';
-import { syncPath } from '../../runtime/files/sync-path.js';
+import { isRecord } from '../../runtime/options/fields.ts';
+import { dayMs } from '../../runtime/time/time-units.ts';
+import { pemBlocks } from '../apimachinery/pem.ts';
+import { decodeText } from '../apimachinery/text-encoding.ts';
+import { mastersGroup } from '../apimachinery/user-info.ts';
+import { ensureDirectory } from '../../store/index.ts';
+import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.ts';
+import { isEncryptedKey } from './pem-file.ts';
+import { isIpSan } from './serving-sans.ts';
+import { loadOnDemand } from '../../runtime/process/file-descriptors.ts';
+import { syncPath } from '../../runtime/files/sync-path.ts';
 
-const loadCertificates = loadOnDemand(() => import('./certificates.js'));
+const loadCertificates = loadOnDemand(() => import('./certificates.ts'));
 
 export interface Pki {
   /** The CA certificate that clients trust, in PEM. */
@@ -183,7 +183,7 @@ async function openClusterCa(options: PkiOptions): Promise<Ca> {
   const { directory, hosts, hasOtherServingCertificate = false, nowMs } = options;
   const ca = await openCa(options, 'ca', caCommonName);
   if (directory === undefined || ca.issuers === undefined) return ca;
-  const { findCaProblem } = await import('./supplied-ca.js');
+  const { findCaProblem } = await import('./supplied-ca.ts');
   const problem = await findCaProblem(ca, hasOtherServingCertificate ? [] : hosts, nowMs);
   if (problem === undefined) return ca;
   throw new Error(

@@ -1,9 +1,9 @@
 // The recovery key is a P-256 key pair. The cluster stores only the public half, and seals its keys
 // to that as a JWE (RFC 7516). The operator keeps the private half as one line of text.
 import { createECDH, createHash, ECDH } from 'node:crypto';
-import { loadJose } from '../../runtime/process/jose.js';
-import type { SealedKeys } from '../../store/index.js';
-import type { KeyPair } from './certificates.js';
+import { loadJose } from '../../runtime/process/jose.ts';
+import type { SealedKeys } from '../../store/index.ts';
+import type { KeyPair } from './certificates.ts';
 
 export interface PublicRecoveryKey {
   readonly id: string;

@@ -2,8 +2,8 @@
 // --cert-dir). It provides encryption, but authenticates the server only to clients that trust the
 // file. The file includes the CA and is stored where etcd and kube-apiserver store theirs. The
 // certificate and its CA share one key, so a client's copy of the file still works after a renewal.
-import type { KeyPair } from './certificates.js';
-import { isUsable, readPair, savePair, validity } from './pki.js';
+import type { KeyPair } from './certificates.ts';
+import { isUsable, readPair, savePair, validity } from './pki.ts';
 
 const validityDays = 365;
 
@@ -29,7 +29,7 @@ async function generate(
   { commonName, hosts, nowMs }: SelfSignedOptions,
   storedKey: string | undefined,
 ): Promise<KeyPair> {
-  const { createCa, createServerCertificate } = await import('./certificates.js');
+  const { createCa, createServerCertificate } = await import('./certificates.ts');
   const period = validity(nowMs, validityDays);
   const name = `${commonName}-auto-tls`;
   const ca = createCa(name, period, storedKey);

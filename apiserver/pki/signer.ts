@@ -7,9 +7,9 @@ import {
   X509Certificate,
   type KeyObject,
 } from 'node:crypto';
-import { getOrCompute } from '../../runtime/collections/collections.js';
-import { contentOf, itemsOf } from './der-reader.js';
-import { oid, sequence, tagged, type Der } from './der-writer.js';
+import { getOrCompute } from '../../runtime/collections/collections.ts';
+import { contentOf, itemsOf } from './der-reader.ts';
+import { oid, sequence, tagged, type Der } from './der-writer.ts';
 
 export interface Signer {
   /** The CA's subject, byte for byte, because Go compares names without normalizing them. */

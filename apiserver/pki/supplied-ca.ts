@@ -4,8 +4,8 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { duplexPair } from 'node:stream';
 import { connect, TLSSocket } from 'node:tls';
-import { clientTlsOptions } from '../../runtime/net/tls-options.js';
-import { createServerCertificate, type KeyPair } from './certificates.js';
+import { clientTlsOptions } from '../../runtime/net/tls-options.ts';
+import { createServerCertificate, type KeyPair } from './certificates.ts';
 
 const requiredUsages = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' };
 

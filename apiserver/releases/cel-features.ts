@@ -1,9 +1,9 @@
 // Names the parts of CEL that an expression uses, as the table of features names them.
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
-import { getAstChildren, type Expression } from '../cel/parser/ast.js';
-import { parse } from '../cel/parser/parser.js';
-import { Source } from '../cel/parser/source.js';
-import { isReservedWord } from '../cel/schema/identifier-escaping.js';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.ts';
+import { getAstChildren, type Expression } from '../cel/parser/ast.ts';
+import { parse } from '../cel/parser/parser.ts';
+import { Source } from '../cel/parser/source.ts';
+import { isReservedWord } from '../cel/schema/identifier-escaping.ts';
 
 /**
  * Maps each feature's name to its description. A function is named `isIP/1`, `lists.range/1` or, as

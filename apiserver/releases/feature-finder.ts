@@ -1,12 +1,12 @@
 // Finds the uses of features in an object. Each write is searched, so the finder first works out
 // which fields of a type can lead to a feature, and then visits only those.
-import { getObjects } from '../apimachinery/field-accessors.js';
-import { keyPath } from '../apimachinery/json/util.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import { kubernetesTypes, refName, type SchemaName } from '../schema/type-registry.js';
-import { findCelFeatures, mayUseCelFeature } from './cel-features.js';
-import type { Feature } from './features.js';
+import { getObjects } from '../apimachinery/field-accessors.ts';
+import { keyPath } from '../apimachinery/json/util.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import { kubernetesTypes, refName, type SchemaName } from '../schema/type-registry.ts';
+import { findCelFeatures, mayUseCelFeature } from './cel-features.ts';
+import type { Feature } from './features.ts';
 
 export interface Use {
   readonly feature: Feature;

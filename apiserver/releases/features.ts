@@ -2,10 +2,10 @@
 // kinds describe the most permissive release, and these rows take away what another one lacks. A
 // test compares them with the recorded answers of real servers (see schemas/SOURCE.md).
 /* oxlint-disable max-lines -- It is one table, which grows with each release. */
-import { getObjects, isEmpty, isSet } from '../apimachinery/field-accessors.js';
-import type { JsonObject } from '../apimachinery/kube-object.js';
-import type { GateName } from './gates.js';
-import { validateDns1035Label } from '../apimachinery/validation/names.js';
+import { getObjects, isEmpty, isSet } from '../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
+import type { GateName } from './gates.ts';
+import { validateDns1035Label } from '../apimachinery/validation/names.ts';
 
 export interface Feature {
   /** The first minor release that has the feature. Earlier ones do not know a field. */

@@ -1,7 +1,7 @@
 // A Kubernetes release with its feature gates. It answers what a server does with each row of
 // features.ts.
-import { features, type Feature } from './features.js';
-import { gates, type GateName } from './gates.js';
+import { features, type Feature } from './features.ts';
+import { gates, type GateName } from './gates.ts';
 
 export const oldestMinor = 30;
 export const defaultMinor = 36;

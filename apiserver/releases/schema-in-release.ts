@@ -1,9 +1,9 @@
 // A built-in type as OpenAPI publishes it: without the fields and enum values that the release lacks.
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import type { SchemaName } from '../schema/type-registry.js';
-import { shortTypeName } from './feature-finder.js';
-import { features } from './features.js';
-import type { Release } from './release.js';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import type { SchemaName } from '../schema/type-registry.ts';
+import { shortTypeName } from './feature-finder.ts';
+import { features } from './features.ts';
+import type { Release } from './release.ts';
 
 /** The OpenAPI caches compare types by identity, so each release has one result for a type. */
 const published = new WeakMap<Release, WeakMap<SchemaNode, SchemaNode>>();

@@ -1,8 +1,8 @@
 // The messages about label keys and values, which Kubernetes 1.35 reworded. Nearly every validator
 // can report them, so they are rewritten for the response, and not where they are built.
-import type { Release } from './release.js';
-import type { FieldError } from '../apimachinery/validation/field-error.js';
-import { earlierLabelMessages } from '../apimachinery/validation/names.js';
+import type { Release } from './release.ts';
+import type { FieldError } from '../apimachinery/validation/field-error.ts';
+import { earlierLabelMessages } from '../apimachinery/validation/names.ts';
 
 /** Rewrites an error message or warning to match the release. */
 export function rewordMessage(release: Release, message: string): string {

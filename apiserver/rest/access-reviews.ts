@@ -1,32 +1,32 @@
 // Implements SubjectAccessReview, SelfSubjectAccessReview and LocalSubjectAccessReview: validates
 // the spec and passes its attributes and selectors to the authorizer.
-import type { Attributes } from '../auth/authorization/authorizer.js';
-import type { RequestSelectors } from '../auth/authorization/request-selectors.js';
+import type { Attributes } from '../auth/authorization/authorizer.ts';
+import type { RequestSelectors } from '../auth/authorization/request-selectors.ts';
 import {
   getObject,
   getObjects,
   isSet,
   getString,
   getStrings,
-} from '../apimachinery/field-accessors.js';
+} from '../apimachinery/field-accessors.ts';
 import {
   invalid,
   invalidObject,
   required,
   tooMany,
   type FieldError,
-} from '../apimachinery/validation/field-error.js';
-import { parseFieldSelector } from '../apimachinery/selectors/field-selector.js';
-import { ownValue } from '../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
+} from '../apimachinery/validation/field-error.ts';
+import { parseFieldSelector } from '../apimachinery/selectors/field-selector.ts';
+import { ownValue } from '../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.ts';
 import {
   parseRequirements,
   type LabelOperator,
-} from '../apimachinery/selectors/label-selector-parser.js';
-import { validateRequirement } from '../apimachinery/selectors/label-selector.js';
-import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
-import type { RestRequest } from './rest-request.js';
-import type { RestDeps } from './rest-deps.js';
+} from '../apimachinery/selectors/label-selector-parser.ts';
+import { validateRequirement } from '../apimachinery/selectors/label-selector.ts';
+import { fairnessKey, type UserInfo } from '../apimachinery/user-info.ts';
+import type { RestRequest } from './rest-request.ts';
+import type { RestDeps } from './rest-deps.ts';
 
 const group = 'authorization.k8s.io';
 

@@ -1,12 +1,12 @@
 // Describes a REST request to the admission chain.
-import type { AdmissionRequest, Operation } from '../admission/chain.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { UserInfo } from '../apimachinery/user-info.js';
-import type { Resource } from '../kinds/resource.js';
-import type { WritePrecondition } from '../storage/index.js';
-import { toAdmissionOptions } from './query-options.js';
-import type { WriteContext } from './write-context.js';
-import type { RestRequest } from './rest-request.js';
+import type { AdmissionRequest, Operation } from '../admission/chain.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import type { UserInfo } from '../apimachinery/user-info.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { WritePrecondition } from '../storage/index.ts';
+import { toAdmissionOptions } from './query-options.ts';
+import type { WriteContext } from './write-context.ts';
+import type { RestRequest } from './rest-request.ts';
 
 /**
  * The admission request of a create or an update. It is a class so that `signal` can stay lazy:

@@ -1,8 +1,8 @@
 // Makes a custom resource write conditional on the CRD that validated it and chose its storage
 // version. Otherwise a late write could reintroduce a version that was already migrated away from.
-import type { Resource } from '../kinds/resource.js';
-import { retry, type WritePrecondition } from '../storage/index.js';
-import type { RestDeps } from './rest-deps.js';
+import type { Resource } from '../kinds/resource.ts';
+import { retry, type WritePrecondition } from '../storage/index.ts';
+import type { RestDeps } from './rest-deps.ts';
 
 /** The CRD changed during the request. RestHandler restarts the request. */
 export class CrdChangedError extends Error {}

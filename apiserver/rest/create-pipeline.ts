@@ -1,26 +1,26 @@
 // The stages that turn the body of a create into the object to store: managedFields, admission,
 // server-managed fields, validation and allocation.
-import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { badRequest, forbidden, noSuchResource } from '../apimachinery/api-error.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { Resource } from '../kinds/resource.js';
-import type { Mutation } from '../storage/index.js';
-import { WriteAdmissionRequest } from './admission-request.js';
-import { recordWrite } from './managed-fields.js';
-import { initializeObject, kindErrors, wipeMetadata, type NameGenerator } from './new-object.js';
-import { ensureNamespaceMatches } from './read-body.js';
-import { ruleErrors, structuralErrors, throwIfTooManyErrors } from './validate.js';
-import type { WriteContext } from './write-context.js';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { badRequest, forbidden, noSuchResource } from '../apimachinery/api-error.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { Mutation } from '../storage/index.ts';
+import { WriteAdmissionRequest } from './admission-request.ts';
+import { recordWrite } from './managed-fields.ts';
+import { initializeObject, kindErrors, wipeMetadata, type NameGenerator } from './new-object.ts';
+import { ensureNamespaceMatches } from './read-body.ts';
+import { ruleErrors, structuralErrors, throwIfTooManyErrors } from './validate.ts';
+import type { WriteContext } from './write-context.ts';
 import {
   addPreconditions,
   allocate,
   emitWarnings,
   rejectIfInvalid,
   type WriteAttempt,
-} from './write-stages.js';
-import type { Stage } from './write-yielder.js';
-import { tolerateInheritedErrors } from './legacy-object-validation.js';
+} from './write-stages.ts';
+import type { Stage } from './write-yielder.ts';
+import { tolerateInheritedErrors } from './legacy-object-validation.ts';
 
 /** `record`: the pipeline updates managedFields. `applied`: server-side apply has already done so. */
 export type CreateOwnership = 'record' | 'applied';

@@ -1,16 +1,16 @@
 // Parses DeleteOptions from the body if there is one, otherwise from the query, as upstream does.
-import { isString } from '../../runtime/options/fields.js';
-import { badRequest } from '../apimachinery/api-error.js';
+import { isString } from '../../runtime/options/fields.ts';
+import { badRequest } from '../apimachinery/api-error.ts';
 import {
   invalid,
   invalidObject,
   unsupported,
   type FieldError,
-} from '../apimachinery/validation/field-error.js';
-import { isJsonObject, jsonKind, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { dryRunErrors, readBoolean, readInteger, clampToSafeInteger } from './query-options.js';
-import { decodeRequest } from './read-body.js';
-import type { RestRequest } from './rest-request.js';
+} from '../apimachinery/validation/field-error.ts';
+import { isJsonObject, jsonKind, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import { dryRunErrors, readBoolean, readInteger, clampToSafeInteger } from './query-options.ts';
+import { decodeRequest } from './read-body.ts';
+import type { RestRequest } from './rest-request.ts';
 
 export type Propagation = 'Foreground' | 'Background' | 'Orphan';
 

@@ -1,15 +1,15 @@
 // Objects stored by an earlier version may have empty strings or lack defaults. Decoding normalizes
 // them when a client sends them back, and validation must not treat that as a change.
-import { ApiError, qualifiedName } from '../apimachinery/api-error.js';
-import type { FieldError } from '../apimachinery/validation/field-error.js';
-import { cloneJson } from '../apimachinery/json/json.js';
-import { type KubeObject, parseApiVersion } from '../apimachinery/kube-object.js';
-import { readObjectInSteps } from '../schema/read-object.js';
-import { ownKind } from './read-body.js';
-import type { WriteContext } from './write-context.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import { podSpecPaths } from '../kinds/core/pod/privileged.js';
-import type { WriteAttempt } from './write-stages.js';
+import { ApiError, qualifiedName } from '../apimachinery/api-error.ts';
+import type { FieldError } from '../apimachinery/validation/field-error.ts';
+import { cloneJson } from '../apimachinery/json/json.ts';
+import { type KubeObject, parseApiVersion } from '../apimachinery/kube-object.ts';
+import { readObjectInSteps } from '../schema/read-object.ts';
+import { ownKind } from './read-body.ts';
+import type { WriteContext } from './write-context.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import { podSpecPaths } from '../kinds/core/pod/privileged.ts';
+import type { WriteAttempt } from './write-stages.ts';
 
 /** Validates an update against `old` and, only if that fails, against its normalized form. */
 export function* validateAgainstNormalizedOld(

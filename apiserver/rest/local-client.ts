@@ -1,36 +1,36 @@
 // The backend of the in-process client. Each call goes through the same authorization and verb
 // handlers as an HTTP request.
-import { assertAuthorized } from '../auth/authorization/authorizer.js';
+import { assertAuthorized } from '../auth/authorization/authorizer.ts';
 import {
   nameFromFieldSelector,
   createLazySelectors,
-} from '../auth/authorization/request-selectors.js';
-import { isNamespaces } from '../apimachinery/api-error.js';
-import { parseTrustedJson, toJson } from '../apimachinery/json/json.js';
-import { metadataText } from '../apimachinery/json/metadata-offsets.js';
-import { apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
+} from '../auth/authorization/request-selectors.ts';
+import { isNamespaces } from '../apimachinery/api-error.ts';
+import { parseTrustedJson, toJson } from '../apimachinery/json/json.ts';
+import { metadataText } from '../apimachinery/json/metadata-offsets.ts';
+import { apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.ts';
 import type {
   LocalClient,
   ObjectList,
   Stored,
   WatchEvent,
-} from '../apimachinery/local-client-types.js';
-import type { UserInfo } from '../apimachinery/user-info.js';
-import type { Resource, Verb } from '../kinds/resource.js';
+} from '../apimachinery/local-client-types.ts';
+import type { UserInfo } from '../apimachinery/user-info.ts';
+import type { Resource, Verb } from '../kinds/resource.ts';
 import {
   largeObjectBytes,
   yieldToEventLoop,
   yieldBeforeItem,
-} from '../../runtime/scheduler/yield.js';
-import type { LockHandle } from '../storage/index.js';
-import type { Call, ChangeSteps, ClientBackend } from '../object-client/backend.js';
-import { ObjectClient } from '../object-client/object-client.js';
-import { checkScope, unknownKindError, type Target } from '../object-client/target.js';
-import { iterateWatch, parseStoredObject } from './local-watch.js';
-import type { ReplyEntry, RestRequest, RestReply } from './rest-request.js';
-import type { RestDeps } from './rest-deps.js';
-import { RestHandler } from './rest-handler.js';
-import type { ResourceRegistry } from '../kinds/resource-registry.js';
+} from '../../runtime/scheduler/yield.ts';
+import type { LockHandle } from '../storage/index.ts';
+import type { Call, ChangeSteps, ClientBackend } from '../object-client/backend.ts';
+import { ObjectClient } from '../object-client/object-client.ts';
+import { checkScope, unknownKindError, type Target } from '../object-client/target.ts';
+import { iterateWatch, parseStoredObject } from './local-watch.ts';
+import type { ReplyEntry, RestRequest, RestReply } from './rest-request.ts';
+import type { RestDeps } from './rest-deps.ts';
+import { RestHandler } from './rest-handler.ts';
+import type { ResourceRegistry } from '../kinds/resource-registry.ts';
 
 export interface ClientOptions {
   /** The default field manager. Defaults to the user name. */

@@ -1,12 +1,12 @@
 // Exposes a watch as an async iterator. A bounded number of events is buffered, and the rest stay
 // in the watch cache's history until the consumer catches up.
 import { setMaxListeners } from 'node:events';
-import { systemTimer } from '../../runtime/time/timer.js';
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
-import { errorFromStatus, type ApiError, type Status } from '../apimachinery/api-error.js';
-import { parseTrustedJson } from '../apimachinery/json/json.js';
-import type { Stored, WatchEvent } from '../apimachinery/local-client-types.js';
-import type { Stop, WatchFrameEvent, WatchSink } from '../storage/index.js';
+import { systemTimer } from '../../runtime/time/timer.ts';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
+import { errorFromStatus, type ApiError, type Status } from '../apimachinery/api-error.ts';
+import { parseTrustedJson } from '../apimachinery/json/json.ts';
+import type { Stored, WatchEvent } from '../apimachinery/local-client-types.ts';
+import type { Stop, WatchFrameEvent, WatchSink } from '../storage/index.ts';
 
 /** Parses a serialized object into a copy that the caller owns. */
 export const parseStoredObject = <T>({ bytes }: { readonly bytes: Uint8Array }): Stored<T> =>

@@ -1,11 +1,11 @@
 // Updates managedFields for writes other than apply. The main endpoint cannot set `status`, so it
 // never takes ownership of it.
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import { recordUpdate, type UpdateInput } from '../patch/managed-fields/apply.js';
-import { typeOf } from '../schema/compile-type.js';
-import type { WriteContext } from './write-context.js';
-import { fieldsIgnoredByStatus } from './status-fields.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import { recordUpdate, type UpdateInput } from '../patch/managed-fields/apply.ts';
+import { typeOf } from '../schema/compile-type.ts';
+import type { WriteContext } from './write-context.ts';
+import { fieldsIgnoredByStatus } from './status-fields.ts';
 
 export function recordWrite(
   write: WriteContext,

@@ -1,8 +1,8 @@
 // The rules for the metadata of a write. kube-apiserver checks all metadata loosely, and each kind
 // decides whether to check it again with its own name format and the rule for finalizer names.
-import type { KubeObject, OwnerReference } from '../apimachinery/kube-object.js';
-import type { MetaRules } from '../apimachinery/validation/object-meta.js';
-import type { MetadataWrite, Resource } from '../kinds/resource.js';
+import type { KubeObject, OwnerReference } from '../apimachinery/kube-object.ts';
+import type { MetaRules } from '../apimachinery/validation/object-meta.ts';
+import type { MetadataWrite, Resource } from '../kinds/resource.ts';
 
 const checksNameFormat = ({ strategy, isCustom }: Resource, write: MetadataWrite): boolean =>
   isCustom === true || (strategy.checksNameOn?.includes(write) ?? write !== 'status');

@@ -1,14 +1,14 @@
 // The steps of a create that need no request and no store. The create pipeline and the offline
 // validator share them.
-import { nameSuffix, suffixLength } from '../apimachinery/generate-name.js';
-import type { KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
-import type { FieldError } from '../apimachinery/validation/field-error.js';
-import { typeOf } from '../schema/compile-type.js';
-import { fillZeros } from '../schema/zero-values.js';
-import { dropDisabledFields, findRejectedValues } from './release-rules.js';
-import type { RestDeps } from './rest-deps.js';
-import type { WriteContext } from './write-context.js';
-import { dedupeOwnerReferences } from './metadata-rules.js';
+import { nameSuffix, suffixLength } from '../apimachinery/generate-name.ts';
+import type { KubeObject, ObjectMeta } from '../apimachinery/kube-object.ts';
+import type { FieldError } from '../apimachinery/validation/field-error.ts';
+import { typeOf } from '../schema/compile-type.ts';
+import { fillZeros } from '../schema/zero-values.ts';
+import { dropDisabledFields, findRejectedValues } from './release-rules.ts';
+import type { RestDeps } from './rest-deps.ts';
+import type { WriteContext } from './write-context.ts';
+import { dedupeOwnerReferences } from './metadata-rules.ts';
 
 interface CreateContext extends Pick<WriteContext, 'resource' | 'context'> {
   readonly deps: Pick<RestDeps, 'release' | 'types' | 'newUid'>;

@@ -1,37 +1,37 @@
 // Validates a create with the server's own rules, but without a store, a listener or a cluster.
 // Whatever the object refers to is assumed to exist, and any address or port to be available.
-import type { OfflinePlugin } from '../admission/offline-plugin.js';
-import { offlineCertificateSubjectRestriction } from '../admission/plugins/certificate-subject-restriction.js';
-import { offlineRuntimeClass } from '../admission/plugins/runtime-class.js';
-import { offlineServiceAccount } from '../admission/plugins/service-account.js';
-import { getString } from '../apimachinery/field-accessors.js';
-import { runToCompletion } from '../apimachinery/incremental.js';
-import { cloneJson } from '../apimachinery/json/json.js';
-import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
+import type { OfflinePlugin } from '../admission/offline-plugin.ts';
+import { offlineCertificateSubjectRestriction } from '../admission/plugins/certificate-subject-restriction.ts';
+import { offlineRuntimeClass } from '../admission/plugins/runtime-class.ts';
+import { offlineServiceAccount } from '../admission/plugins/service-account.ts';
+import { getString } from '../apimachinery/field-accessors.ts';
+import { runToCompletion } from '../apimachinery/incremental.ts';
+import { cloneJson } from '../apimachinery/json/json.ts';
+import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.ts';
 import {
   dedupeFieldErrors,
   forbiddenField,
   maxFieldErrors,
   type FieldError,
-} from '../apimachinery/validation/field-error.js';
-import { unfitBoundWarnings } from '../crd/schema-warnings.js';
-import { customResourceDefinition } from '../crd/crd-strategy.js';
-import { parseCrd } from '../crd/crd.js';
-import { buildCrdResources } from '../crd/served-resources.js';
-import { builtInKinds } from '../kinds/built-in-kinds.js';
-import { builtInResources } from '../kinds/built-in-resources.js';
-import { initIpFamilies } from '../kinds/core/service/ip-families.js';
-import { getServiceSpec, isExternalName } from '../kinds/core/service/type-predicates.js';
-import type { Resource, StrategyContext } from '../kinds/resource.js';
-import type { Release } from '../releases/release.js';
-import { typeOf } from '../schema/compile-type.js';
-import { fillDefaults, maxDefaultBytes } from '../schema/defaults.js';
-import { prune } from '../schema/prune.js';
-import { loadBuiltInTypes, type TypeRegistry } from '../schema/type-registry.js';
-import { Validator } from '../schema/validator.js';
-import { initializeObject, kindErrors, NameGenerator } from './new-object.js';
-import { isBlocking, structuralErrors } from './validate.js';
-import { dedupeOwnerReferences } from './metadata-rules.js';
+} from '../apimachinery/validation/field-error.ts';
+import { unfitBoundWarnings } from '../crd/schema-warnings.ts';
+import { customResourceDefinition } from '../crd/crd-strategy.ts';
+import { parseCrd } from '../crd/crd.ts';
+import { buildCrdResources } from '../crd/served-resources.ts';
+import { builtInKinds } from '../kinds/built-in-kinds.ts';
+import { builtInResources } from '../kinds/built-in-resources.ts';
+import { initIpFamilies } from '../kinds/core/service/ip-families.ts';
+import { getServiceSpec, isExternalName } from '../kinds/core/service/type-predicates.ts';
+import type { Resource, StrategyContext } from '../kinds/resource.ts';
+import type { Release } from '../releases/release.ts';
+import { typeOf } from '../schema/compile-type.ts';
+import { fillDefaults, maxDefaultBytes } from '../schema/defaults.ts';
+import { prune } from '../schema/prune.ts';
+import { loadBuiltInTypes, type TypeRegistry } from '../schema/type-registry.ts';
+import { Validator } from '../schema/validator.ts';
+import { initializeObject, kindErrors, NameGenerator } from './new-object.ts';
+import { isBlocking, structuralErrors } from './validate.ts';
+import { dedupeOwnerReferences } from './metadata-rules.ts';
 
 export interface OfflineVerdict {
   /** Unlike in the server, other errors do not block the CEL rules of a custom resource. */

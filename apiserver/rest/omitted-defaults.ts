@@ -1,8 +1,8 @@
 // Warns a client whose get or list lacks defaults of a CRD (see schema/structural/coerce-stored.ts).
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { hasOmittedDefaults } from '../schema/structural/coerce-stored.js';
-import type { StoredEntry } from '../storage/index.js';
-import type { RestReply, RestRequest } from './rest-request.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { hasOmittedDefaults } from '../schema/structural/coerce-stored.ts';
+import type { StoredEntry } from '../storage/index.ts';
+import type { RestReply, RestRequest } from './rest-request.ts';
 
 const warning =
   'the response omits defaults of the CRD that are much larger than the stored object; ' +

@@ -1,12 +1,12 @@
 // Turns the propagation policy of a deletion into the garbage collector's finalizers. See
 // deletionFinalizersForGarbageCollection in k8s.io/apiserver. Namespaces and CRDs have a Delete of
 // their own there.
-import { isNamespaces } from '../apimachinery/api-error.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { isPolicyFinalizer, policyFinalizers } from '../apimachinery/policy-finalizers.js';
-import type { Resource } from '../kinds/resource.js';
-import type { DeleteOptions } from './delete-options.js';
-import type { RestDeps } from './rest-deps.js';
+import { isNamespaces } from '../apimachinery/api-error.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { isPolicyFinalizer, policyFinalizers } from '../apimachinery/policy-finalizers.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { DeleteOptions } from './delete-options.ts';
+import type { RestDeps } from './rest-deps.ts';
 
 /** Returns the finalizers that the stored object has after a DELETE with these options. */
 export function propagationFinalizers(

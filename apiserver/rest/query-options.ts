@@ -1,7 +1,7 @@
 // Parses and validates the query parameters of upstream's ListOptions, CreateOptions, UpdateOptions
 // and PatchOptions. An unparsable value is a 400 and an invalid one a 422.
-import { badRequest, type ApiError } from '../apimachinery/api-error.js';
-import type { JsonObject } from '../apimachinery/kube-object.js';
+import { badRequest, type ApiError } from '../apimachinery/api-error.ts';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
 import {
   forbiddenField,
   invalid,
@@ -10,7 +10,7 @@ import {
   tooLong,
   unsupported,
   type FieldError,
-} from '../apimachinery/validation/field-error.js';
+} from '../apimachinery/validation/field-error.ts';
 
 export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 

@@ -1,16 +1,16 @@
 // Validation ratcheting for built-in kinds. An update ignores existing errors that Kubernetes
 // tolerates (see kinds/validation/ratcheting.ts) and errors in fields the endpoint cannot change.
-import { maxFieldErrors, type FieldError } from '../apimachinery/validation/field-error.js';
-import { equalJson } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type KubeObject } from '../apimachinery/kube-object.js';
+import { maxFieldErrors, type FieldError } from '../apimachinery/validation/field-error.ts';
+import { equalJson } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type KubeObject } from '../apimachinery/kube-object.ts';
 import {
   terminatingRatchet,
   commonRatchets,
   type Ratchet,
   fallbackRatchet,
-} from '../kinds/validation/ratcheting.js';
-import type { WriteContext } from './write-context.js';
-import type { Incremental } from '../apimachinery/incremental.js';
+} from '../kinds/validation/ratcheting.ts';
+import type { WriteContext } from './write-context.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
 
 /** Validates an object. It is called on the old object only if the update has errors. */
 export type FindErrors = (object: KubeObject) => readonly FieldError[];

@@ -1,26 +1,26 @@
 // Decodes a request body into a typed, defaulted object of the expected kind and checks it against
 // the URL. A mismatch is a 400 with upstream's message.
-import { badRequest } from '../apimachinery/api-error.js';
-import { cloneJson } from '../apimachinery/json/json.js';
+import { badRequest } from '../apimachinery/api-error.ts';
+import { cloneJson } from '../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type GroupVersionKind,
   type JsonObject,
   type KubeObject,
-} from '../apimachinery/kube-object.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import type { Resource } from '../kinds/resource.js';
-import { decodeBody, requireObjectBody, type Decoded } from '../schema/decode.js';
-import { readObjectInSteps, type ReadOptions } from '../schema/read-object.js';
-import { parseLargeYaml } from './yaml-worker-client.js';
-import type { FieldValidation } from './query-options.js';
-import { findUnknownFields } from './release-rules.js';
-import type { RestDeps } from './rest-deps.js';
-import { sizeOf, type RestRequest } from './rest-request.js';
-import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
-import { WriteYielder } from './write-yielder.js';
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { dedupeOwnerReferences } from './metadata-rules.js';
+} from '../apimachinery/kube-object.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import type { Resource } from '../kinds/resource.ts';
+import { decodeBody, requireObjectBody, type Decoded } from '../schema/decode.ts';
+import { readObjectInSteps, type ReadOptions } from '../schema/read-object.ts';
+import { parseLargeYaml } from './yaml-worker-client.ts';
+import type { FieldValidation } from './query-options.ts';
+import { findUnknownFields } from './release-rules.ts';
+import type { RestDeps } from './rest-deps.ts';
+import { sizeOf, type RestRequest } from './rest-request.ts';
+import { rejectOversizedObject, rejectOversizedBody } from './size-limits.ts';
+import { WriteYielder } from './write-yielder.ts';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { dedupeOwnerReferences } from './metadata-rules.ts';
 
 /** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */
 export interface BodyKind {

@@ -1,18 +1,18 @@
 // Applies the server's release to a write: which fields are unknown, which are dropped and which
 // values are rejected. As in kube-apiserver, an update keeps a feature that the stored object already
 // uses, so an older release loses nothing that a newer one wrote.
-import { append } from '../../runtime/collections/collections.js';
-import type { UnknownFields } from '../apimachinery/compiled-type.js';
-import type { JsonObject } from '../apimachinery/kube-object.js';
-import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
-import { isOwnedByDeployment } from '../kinds/apps/legacy-replica-set-quantities.js';
-import { FeatureFinder, type Use } from '../releases/feature-finder.js';
-import { features, legacyCelForms, type Feature } from '../releases/features.js';
-import { gates } from '../releases/gates.js';
-import type { Effect, Release } from '../releases/release.js';
-import type { SchemaName } from '../schema/type-registry.js';
-import type { RestDeps } from './rest-deps.js';
-import type { WriteContext } from './write-context.js';
+import { append } from '../../runtime/collections/collections.ts';
+import type { UnknownFields } from '../apimachinery/compiled-type.ts';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
+import { invalid, type FieldError } from '../apimachinery/validation/field-error.ts';
+import { isOwnedByDeployment } from '../kinds/apps/legacy-replica-set-quantities.ts';
+import { FeatureFinder, type Use } from '../releases/feature-finder.ts';
+import { features, legacyCelForms, type Feature } from '../releases/features.ts';
+import { gates } from '../releases/gates.ts';
+import type { Effect, Release } from '../releases/release.ts';
+import type { SchemaName } from '../schema/type-registry.ts';
+import type { RestDeps } from './rest-deps.ts';
+import type { WriteContext } from './write-context.ts';
 
 type Deps = Pick<RestDeps, 'release' | 'types'>;
 type Finders = Readonly<Record<Exclude<Effect, 'keeps'>, FeatureFinder>>;

@@ -1,18 +1,18 @@
 // The dependencies of the verb handlers, built once at startup.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { AdmissionChain } from '../admission/chain.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { TokenReviewResult } from '../auth/authentication/authenticator.js';
-import type { ServiceAccountTokens } from '../auth/authentication/service-account/token-authenticator.js';
-import type { Authorizer, RuleResolver } from '../auth/authorization/authorizer.js';
-import type { ResourceRegistry } from '../kinds/resource-registry.js';
-import type { Resource } from '../kinds/resource.js';
-import type { Release } from '../releases/release.js';
-import type { TypeRegistry } from '../schema/type-registry.js';
-import type { Validator } from '../schema/validator.js';
-import type { StorageProvider } from '../storage/index.js';
-import type { ServiceLookup } from '../webhook-client/service-resolver.js';
-import type { RestReply, RestRequest } from './rest-request.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { AdmissionChain } from '../admission/chain.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import type { TokenReviewResult } from '../auth/authentication/authenticator.ts';
+import type { ServiceAccountTokens } from '../auth/authentication/service-account/token-authenticator.ts';
+import type { Authorizer, RuleResolver } from '../auth/authorization/authorizer.ts';
+import type { ResourceRegistry } from '../kinds/resource-registry.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { Release } from '../releases/release.ts';
+import type { TypeRegistry } from '../schema/type-registry.ts';
+import type { Validator } from '../schema/validator.ts';
+import type { StorageProvider } from '../storage/index.ts';
+import type { ServiceLookup } from '../webhook-client/service-resolver.ts';
+import type { RestReply, RestRequest } from './rest-request.ts';
 
 export interface RestDeps {
   readonly release: Release;

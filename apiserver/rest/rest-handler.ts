@@ -1,22 +1,22 @@
 // Dispatches a verb on a resource or subresource to its handler.
-import { methodNotSupported, noSuchResource } from '../apimachinery/api-error.js';
-import type { Resource, Verb } from '../kinds/resource.js';
-import { toApiError } from '../storage/index.js';
-import { handleConvertedRead } from './conversion/convert-reads.js';
-import { CrdChangedError } from './crd-precondition.js';
-import { warnOfOmittedDefaults } from './omitted-defaults.js';
-import { create } from './verbs/create.js';
-import { removeCollection } from './verbs/delete-collection.js';
-import { remove } from './verbs/delete.js';
-import { get } from './verbs/get.js';
-import { list } from './verbs/list.js';
-import { patch } from './verbs/patch.js';
-import { withRequestChanges, type Rest, type RestRequest, type RestReply } from './rest-request.js';
-import type { RestDeps } from './rest-deps.js';
-import { review } from './reviews.js';
-import { handleSubresource } from './subresources/subresources.js';
-import { update } from './verbs/update.js';
-import { watch } from './verbs/watch.js';
+import { methodNotSupported, noSuchResource } from '../apimachinery/api-error.ts';
+import type { Resource, Verb } from '../kinds/resource.ts';
+import { toApiError } from '../storage/index.ts';
+import { handleConvertedRead } from './conversion/convert-reads.ts';
+import { CrdChangedError } from './crd-precondition.ts';
+import { warnOfOmittedDefaults } from './omitted-defaults.ts';
+import { create } from './verbs/create.ts';
+import { removeCollection } from './verbs/delete-collection.ts';
+import { remove } from './verbs/delete.ts';
+import { get } from './verbs/get.ts';
+import { list } from './verbs/list.ts';
+import { patch } from './verbs/patch.ts';
+import { withRequestChanges, type Rest, type RestRequest, type RestReply } from './rest-request.ts';
+import type { RestDeps } from './rest-deps.ts';
+import { review } from './reviews.ts';
+import { handleSubresource } from './subresources/subresources.ts';
+import { update } from './verbs/update.ts';
+import { watch } from './verbs/watch.ts';
 
 /** Reads run in the storage version and are then converted. Writes run in the requested version. */
 const readVerbs: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);

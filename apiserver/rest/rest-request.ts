@@ -1,14 +1,14 @@
 // The contract between http/, which parses requests and negotiates media types, and rest/, which
 // implements the verbs.
-import type { Annotate } from '../admission/chain.js';
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import type { Resource, Verb } from '../kinds/resource.js';
-import type { Status } from '../apimachinery/api-error.js';
-import type { Json, KubeObject, JsonObject } from '../apimachinery/kube-object.js';
-import type { ListPage, ListedEntry, PreparedWatch, WritePrecondition } from '../storage/index.js';
-import type { UserInfo } from '../apimachinery/user-info.js';
-import type { ResponseHold } from '../../runtime/memory/response-hold.js';
+import type { Annotate } from '../admission/chain.ts';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import type { Resource, Verb } from '../kinds/resource.ts';
+import type { Status } from '../apimachinery/api-error.ts';
+import type { Json, KubeObject, JsonObject } from '../apimachinery/kube-object.ts';
+import type { ListPage, ListedEntry, PreparedWatch, WritePrecondition } from '../storage/index.ts';
+import type { UserInfo } from '../apimachinery/user-info.ts';
+import type { ResponseHold } from '../../runtime/memory/response-hold.ts';
 
 export interface RestRequest {
   readonly verb: Verb;

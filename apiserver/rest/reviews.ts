@@ -5,27 +5,27 @@ import {
   methodNotSupported,
   notFound,
   formatAggregate,
-} from '../apimachinery/api-error.js';
+} from '../apimachinery/api-error.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
   type Json,
-} from '../apimachinery/kube-object.js';
-import type { PolicyRule } from '../auth/authorization/authorizer.js';
-import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import { formatTime } from '../apimachinery/time.js';
-import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
-import { typeOf } from '../schema/compile-type.js';
-import { fillZeros } from '../schema/zero-values.js';
-import { reviewAccess } from './access-reviews.js';
-import { writeParameters } from './query-options.js';
-import { wipeMetadata } from './new-object.js';
-import { ownKind, readBody } from './read-body.js';
-import { type RestRequest, type RestReply, objectReply } from './rest-request.js';
-import type { RestDeps } from './rest-deps.js';
-import { bindPod } from './subresources/binding.js';
+} from '../apimachinery/kube-object.ts';
+import type { PolicyRule } from '../auth/authorization/authorizer.ts';
+import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
+import { formatTime } from '../apimachinery/time.ts';
+import { fairnessKey, type UserInfo } from '../apimachinery/user-info.ts';
+import { typeOf } from '../schema/compile-type.ts';
+import { fillZeros } from '../schema/zero-values.ts';
+import { reviewAccess } from './access-reviews.ts';
+import { writeParameters } from './query-options.ts';
+import { wipeMetadata } from './new-object.ts';
+import { ownKind, readBody } from './read-body.ts';
+import { type RestRequest, type RestReply, objectReply } from './rest-request.ts';
+import type { RestDeps } from './rest-deps.ts';
+import { bindPod } from './subresources/binding.ts';
 
 type ReviewHandler = (
   deps: RestDeps,

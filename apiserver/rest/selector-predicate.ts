@@ -1,24 +1,24 @@
 // Combines the label and field selectors of a request into one predicate over cache entries.
 // `metadata.name=x` and `metadata.namespace=x` become key lookups instead. Other equalities are
 // also passed to the cache's indexes.
-import { badRequest } from '../apimachinery/api-error.js';
+import { badRequest } from '../apimachinery/api-error.ts';
 import {
   parseFieldSelector,
   type FieldRequirement,
-} from '../apimachinery/selectors/field-selector.js';
+} from '../apimachinery/selectors/field-selector.ts';
 import {
   parseLabelSelector,
   type LabelRequirement,
-} from '../apimachinery/selectors/label-selector.js';
-import type { Resource } from '../kinds/resource.js';
-import type { Release } from '../releases/release.js';
+} from '../apimachinery/selectors/label-selector.ts';
+import type { Resource } from '../kinds/resource.ts';
+import type { Release } from '../releases/release.ts';
 import {
   fieldAttribute,
   labelAttribute,
   type CacheEntry,
   type Equality,
   type WatchFilter,
-} from '../storage/index.js';
+} from '../storage/index.ts';
 
 /** One long selector must not take all of a kind's indexes. */
 const maxEqualities = 4;

@@ -1,9 +1,9 @@
 // The store rejects oversized objects last, after validation. An oversized object with very many
 // fields is rejected early, because every pass over it would block the event loop.
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
-import { stringifyJson, isNestedTooDeeply } from '../apimachinery/json/json.js';
-import type { Json } from '../apimachinery/kube-object.js';
-import { maxObjectBytes, objectTooLarge } from '../storage/index.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
+import { stringifyJson, isNestedTooDeeply } from '../apimachinery/json/json.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
+import { maxObjectBytes, objectTooLarge } from '../storage/index.ts';
 import {
   backslash,
   comma,
@@ -14,7 +14,7 @@ import {
   openBracket,
   quote,
   space,
-} from '../apimachinery/json/char-codes.js';
+} from '../apimachinery/json/char-codes.ts';
 
 const maxFields = 50_000;
 /** A stored object, with its managedFields, has no more fields than this for a patch to delete. */

@@ -1,6 +1,6 @@
 // The fields that /status of a built-in kind neither writes nor owns, so that applying a whole
 // object there does not take ownership of its spec.
-import { ownValue } from '../apimachinery/json/json.js';
+import { ownValue } from '../apimachinery/json/json.ts';
 
 const metadataFields = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const;
 type MetadataField = (typeof metadataFields)[number];

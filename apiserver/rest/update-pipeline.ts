@@ -1,39 +1,39 @@
 // The pipeline shared by PUT, patch, apply and subresource updates: preconditions, field resets,
 // managedFields, admission and validation. The outcome is a write, a no-op, or a deletion when the
 // last finalizer is removed.
-import { conflict, StaleObjectError } from '../apimachinery/api-error.js';
-import { getStrings, copyField } from '../apimachinery/field-accessors.js';
-import { invalid, invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
-import { equalJson } from '../apimachinery/json/json.js';
-import type { KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
-import { validateObjectMetaUpdate } from '../apimachinery/validation/object-meta.js';
-import { keepStatus } from '../kinds/validation/status.js';
-import { restoreTimestampsIfNoOp } from '../patch/managed-fields/apply.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import type { Outcome, StoredObject } from '../storage/index.js';
-import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { WriteAdmissionRequest } from './admission-request.js';
-import { parseResourceVersion } from './query-options.js';
-import { throwIfTooManyErrors, ruleErrors, structuralErrors } from './validate.js';
-import { recordWrite } from './managed-fields.js';
-import { restoreStatusZeros } from './new-object.js';
-import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
-import { updateOtherVersionManagers } from './conversion/managed-fields.js';
-import { findOtherVersions, type ManagerVersion } from './conversion/manager-versions.js';
-import { ensureNamespaceMatches } from './read-body.js';
-import { Ratcheting } from './ratcheting.js';
-import { dropDisabledFields, findRejectedValues, keepsDisabledFields } from './release-rules.js';
-import type { WriteContext } from './write-context.js';
+import { conflict, StaleObjectError } from '../apimachinery/api-error.ts';
+import { getStrings, copyField } from '../apimachinery/field-accessors.ts';
+import { invalid, invalidObject, type FieldError } from '../apimachinery/validation/field-error.ts';
+import { equalJson } from '../apimachinery/json/json.ts';
+import type { KubeObject, ObjectMeta } from '../apimachinery/kube-object.ts';
+import { validateObjectMetaUpdate } from '../apimachinery/validation/object-meta.ts';
+import { keepStatus } from '../kinds/validation/status.ts';
+import { restoreTimestampsIfNoOp } from '../patch/managed-fields/apply.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import type { Outcome, StoredObject } from '../storage/index.ts';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { WriteAdmissionRequest } from './admission-request.ts';
+import { parseResourceVersion } from './query-options.ts';
+import { throwIfTooManyErrors, ruleErrors, structuralErrors } from './validate.ts';
+import { recordWrite } from './managed-fields.ts';
+import { restoreStatusZeros } from './new-object.ts';
+import { validateAgainstNormalizedOld } from './legacy-object-validation.ts';
+import { updateOtherVersionManagers } from './conversion/managed-fields.ts';
+import { findOtherVersions, type ManagerVersion } from './conversion/manager-versions.ts';
+import { ensureNamespaceMatches } from './read-body.ts';
+import { Ratcheting } from './ratcheting.ts';
+import { dropDisabledFields, findRejectedValues, keepsDisabledFields } from './release-rules.ts';
+import type { WriteContext } from './write-context.ts';
 import {
   addPreconditions,
   allocate,
   emitWarnings,
   rejectIfInvalid,
   type WriteAttempt,
-} from './write-stages.js';
-import type { Stage } from './write-yielder.js';
-import type { Release } from '../releases/release.js';
-import { dedupeOwnerReferences } from './metadata-rules.js';
+} from './write-stages.ts';
+import type { Stage } from './write-yielder.ts';
+import type { Release } from '../releases/release.ts';
+import { dedupeOwnerReferences } from './metadata-rules.ts';
 
 /** Defines which fields an endpoint may change and how it validates them. */
 export interface UpdateRules {

@@ -1,20 +1,20 @@
 // Validates an object against its schema, the metadata rules and the kind's own rules, and reports
 // all errors in one 422.
-import { maxErrorCharacters } from '../apimachinery/api-error.js';
+import { maxErrorCharacters } from '../apimachinery/api-error.ts';
 import {
   invalid,
   invalidObject,
   maxFieldErrors,
   type FieldError,
-} from '../apimachinery/validation/field-error.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { validateObjectMeta } from '../apimachinery/validation/object-meta.js';
-import type { Resource } from '../kinds/resource.js';
-import { runNowOrIncrementally } from '../../runtime/scheduler/yield.js';
-import type { RestDeps } from './rest-deps.js';
-import type { WriteContext } from './write-context.js';
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { metadataRules } from './metadata-rules.js';
+} from '../apimachinery/validation/field-error.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { validateObjectMeta } from '../apimachinery/validation/object-meta.ts';
+import type { Resource } from '../kinds/resource.ts';
+import { runNowOrIncrementally } from '../../runtime/scheduler/yield.ts';
+import type { RestDeps } from './rest-deps.ts';
+import type { WriteContext } from './write-context.ts';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { metadataRules } from './metadata-rules.ts';
 
 /** The old object and the endpoint of an update. */
 interface Updated {

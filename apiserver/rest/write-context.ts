@@ -1,11 +1,11 @@
 // The state of one write request, which the stages of create, update and patch share.
-import { formatTime } from '../apimachinery/time.js';
-import type { Resource, StrategyContext } from '../kinds/resource.js';
-import type { ResourceStorage, WriteOptions } from '../storage/index.js';
-import type { WriteParameters } from './query-options.js';
-import { objectTimeMs, type RestDeps } from './rest-deps.js';
-import { sizeOf, type RestRequest } from './rest-request.js';
-import { WriteYielder } from './write-yielder.js';
+import { formatTime } from '../apimachinery/time.ts';
+import type { Resource, StrategyContext } from '../kinds/resource.ts';
+import type { ResourceStorage, WriteOptions } from '../storage/index.ts';
+import type { WriteParameters } from './query-options.ts';
+import { objectTimeMs, type RestDeps } from './rest-deps.ts';
+import { sizeOf, type RestRequest } from './rest-request.ts';
+import { WriteYielder } from './write-yielder.ts';
 
 export interface WriteContext {
   readonly deps: RestDeps;

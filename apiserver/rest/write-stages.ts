@@ -1,13 +1,13 @@
 // The state and the stages that the create and update pipelines share.
-import type { AdmissionRequest } from '../admission/chain.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { FieldError } from '../apimachinery/validation/field-error.js';
-import type { AllocationContext } from '../kinds/resource.js';
-import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { crdPreconditions } from './crd-precondition.js';
-import type { WriteContext } from './write-context.js';
-import { throwIfInvalid } from './validate.js';
-import { rewordMessage, rewordErrors } from '../releases/wording.js';
+import type { AdmissionRequest } from '../admission/chain.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { FieldError } from '../apimachinery/validation/field-error.ts';
+import type { AllocationContext } from '../kinds/resource.ts';
+import { andThen, type MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { crdPreconditions } from './crd-precondition.ts';
+import type { WriteContext } from './write-context.ts';
+import { throwIfInvalid } from './validate.ts';
+import { rewordMessage, rewordErrors } from '../releases/wording.ts';
 
 /** One attempt to write an object. The stages modify `object` and append to `errors`. */
 export interface WriteAttempt {

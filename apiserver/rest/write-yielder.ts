@@ -1,8 +1,8 @@
 // Runs the stages of a write. A small write runs them all synchronously, unless one has to wait. A
 // large write yields to the event loop between them, and stops if the request was aborted.
-import type { Incremental } from '../apimachinery/incremental.js';
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 /**
  * One stage of a write. It returns a promise only if it has to wait, for example for a webhook.

@@ -1,16 +1,16 @@
 // Parses large YAML bodies in a worker thread (yaml-worker.ts), because js-yaml is synchronous and
 // takes up to 600 ms per megabyte. The worker returns JSON, which parses ten times faster.
 import { Worker } from 'node:worker_threads';
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
-import { badRequest, tooManyRequests } from '../apimachinery/api-error.js';
-import { parseJson } from '../apimachinery/json/json.js';
-import { fairnessKey } from '../apimachinery/user-info.js';
-import { parseJsonInYaml } from '../apimachinery/yaml/yaml.js';
-import type { Decoded } from '../schema/decode.js';
-import { ConcurrencyLimiter } from '../../runtime/concurrency/concurrency-limiter.js';
-import { bundlePath } from '../paths.js';
-import type { RestRequest } from './rest-request.js';
-import { rejectOversizedBody } from './size-limits.js';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
+import { badRequest, tooManyRequests } from '../apimachinery/api-error.ts';
+import { parseJson } from '../apimachinery/json/json.ts';
+import { fairnessKey } from '../apimachinery/user-info.ts';
+import { parseJsonInYaml } from '../apimachinery/yaml/yaml.ts';
+import type { Decoded } from '../schema/decode.ts';
+import { ConcurrencyLimiter } from '../../runtime/concurrency/concurrency-limiter.ts';
+import { bundlePath } from '../paths.ts';
+import type { RestRequest } from './rest-request.ts';
+import { rejectOversizedBody } from './size-limits.ts';
 
 /** Smaller bodies parse in at most 40 ms, and starting a worker blocks the loop for about 5 ms. */
 const maxInlineBytes = 64 * 1024;

@@ -1,10 +1,10 @@
 // The worker thread that parses one YAML body for yaml-worker-client.ts and exits. It is bundled
 // separately so that it loads quickly.
 import { parentPort, workerData } from 'node:worker_threads';
-import { ApiError } from '../apimachinery/api-error.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import { decodeValue } from '../schema/decode.js';
-import type { YamlWorkerResponse, YamlWorkerRequest } from './yaml-worker-client.js';
+import { ApiError } from '../apimachinery/api-error.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import { decodeValue } from '../schema/decode.ts';
+import type { YamlWorkerResponse, YamlWorkerRequest } from './yaml-worker-client.ts';
 
 function parseRequest({ bytes, kind }: YamlWorkerRequest): YamlWorkerResponse {
   try {

@@ -12,14 +12,14 @@ import {
   tooMany,
   maxFieldErrors,
   type FieldError,
-} from '../apimachinery/validation/field-error.js';
-import type { Json, JsonObject } from '../apimachinery/kube-object.js';
-import { readPackageFile } from '../paths.js';
-import { typeOf } from './compile-type.js';
-import { repeatedItems } from './unique-items.js';
-import { compareRanks, resolvePointer } from './field-path.js';
-import { missedPaths, type Choices } from './json-schema.js';
-import type { SchemaName, TypeRegistry } from './type-registry.js';
+} from '../apimachinery/validation/field-error.ts';
+import type { Json, JsonObject } from '../apimachinery/kube-object.ts';
+import { readPackageFile } from '../paths.ts';
+import { typeOf } from './compile-type.ts';
+import { repeatedItems } from './unique-items.ts';
+import { compareRanks, resolvePointer } from './field-path.ts';
+import { missedPaths, type Choices } from './json-schema.ts';
+import type { SchemaName, TypeRegistry } from './type-registry.ts';
 
 type GeneratedValidator = (
   this: Walk,

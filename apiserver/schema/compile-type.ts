@@ -1,6 +1,6 @@
 // Compiles a schema definition to a Type on first use. Decoding follows Go's API types, and field
 // ownership follows kube-openapi's schemaconv.
-import { type SchemaNode, keepsUnknown, isEmbeddedResource } from '../apimachinery/schema-node.js';
+import { type SchemaNode, keepsUnknown, isEmbeddedResource } from '../apimachinery/schema-node.ts';
 import {
   anything,
   opaque,
@@ -11,12 +11,12 @@ import {
   type MapType,
   type ScalarType,
   type Type,
-} from '../apimachinery/compiled-type.js';
-import { defaultsOf, holdsDefaults, nullDefaultOf } from './default-values.js';
-import { goStringType } from './go-types.js';
-import { compileListType } from './list-type.js';
-import { kubernetesTypes, refName, type SchemaName, type TypeRegistry } from './type-registry.js';
-import { zeroStruct } from './zero-values.js';
+} from '../apimachinery/compiled-type.ts';
+import { defaultsOf, holdsDefaults, nullDefaultOf } from './default-values.ts';
+import { goStringType } from './go-types.ts';
+import { compileListType } from './list-type.ts';
+import { kubernetesTypes, refName, type SchemaName, type TypeRegistry } from './type-registry.ts';
+import { zeroStruct } from './zero-values.ts';
 
 export const objectMetaName: SchemaName = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
 

@@ -2,8 +2,8 @@
 // so that servers never load ajv. Each custom keyword emits a fast inline test. If that fails, the
 // code calls the Walk method of the same name (built-in-validators.ts), which records any error.
 import { _, Ajv, Name, str, stringify, type Code, type CodeKeywordDefinition } from 'ajv';
-import { jsonSchemaOf, type Choices, type Need } from './json-schema.js';
-import { TypeRegistry, type Definitions, type SchemaName } from './type-registry.js';
+import { jsonSchemaOf, type Choices, type Need } from './json-schema.ts';
+import { TypeRegistry, type Definitions, type SchemaName } from './type-registry.ts';
 
 /** Emits a test that is true only for valid values. Other values go to the keyword's method. */
 type QuickTest = (value: Name, keywordValue: unknown) => Code;

@@ -1,16 +1,16 @@
 // Reproduces the errors of Go's JSON decoder, with its precedence: a failing UnmarshalJSON
 // (quantities, times) aborts decoding, and otherwise the first type mismatch is reported.
-import type { WholeFloat } from '../apimachinery/json/json.js';
+import type { WholeFloat } from '../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   isJsonNumber,
   jsonKind,
-} from '../apimachinery/kube-object.js';
-import { quantityError, trimQuantity } from '../apimachinery/quantity.js';
-import { timeError } from '../apimachinery/time.js';
-import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
+} from '../apimachinery/kube-object.ts';
+import { quantityError, trimQuantity } from '../apimachinery/quantity.ts';
+import { timeError } from '../apimachinery/time.ts';
+import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.ts';
 
 /** Returns the error message, or undefined if the value fits the type. */
 export function findDecodeError(value: Json, type: Type): string | undefined {

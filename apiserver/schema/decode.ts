@@ -1,13 +1,13 @@
 // Parses a request body to JSON according to its media type. read-object.ts checks the types.
-import { badRequest, unsupportedMediaType, type ApiError } from '../apimachinery/api-error.js';
-import { JsonSyntaxError, parseJson, type WholeFloat } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.js';
-import { decodeYamlText } from '../apimachinery/text-encoding.js';
-import { parseYamlDocument, YamlSyntaxError } from '../apimachinery/yaml/yaml.js';
-import { decodeProtobuf } from './protobuf/decode.js';
-import { protobufMediaType } from './protobuf/descriptors.js';
-import { duplicateFieldMessage } from './prune.js';
-import { openBrace } from '../apimachinery/json/char-codes.js';
+import { badRequest, unsupportedMediaType, type ApiError } from '../apimachinery/api-error.ts';
+import { JsonSyntaxError, parseJson, type WholeFloat } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.ts';
+import { decodeYamlText } from '../apimachinery/text-encoding.ts';
+import { parseYamlDocument, YamlSyntaxError } from '../apimachinery/yaml/yaml.ts';
+import { decodeProtobuf } from './protobuf/decode.ts';
+import { protobufMediaType } from './protobuf/descriptors.ts';
+import { duplicateFieldMessage } from './prune.ts';
+import { openBrace } from '../apimachinery/json/char-codes.ts';
 
 export interface Decoded<T extends Json = Json> {
   readonly value: T;

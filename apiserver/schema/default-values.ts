@@ -1,9 +1,9 @@
 // Extracts the defaults from a CRD schema. Built-in types have their own tables in kinds/.
-import { stringifyJson } from '../apimachinery/json/json.js';
-import type { Json } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import type { Default } from '../apimachinery/compiled-type.js';
-import { refName, type TypeRegistry } from './type-registry.js';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import type { Default } from '../apimachinery/compiled-type.ts';
+import { refName, type TypeRegistry } from './type-registry.ts';
 
 export function defaultsOf(node: SchemaNode): ReadonlyMap<string, Default> {
   const defaults = new Map<string, Default>();

@@ -1,8 +1,8 @@
 // Applies schema defaults wherever the parent exists, as Go's defaulting does. Defaults apply to
 // every list item, so each caller limits the bytes that they may add.
-import { cloneJson, ownValue, setKey } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import type { Default, ListType, MapType, Type } from '../apimachinery/compiled-type.js';
+import { cloneJson, ownValue, setKey } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import type { Default, ListType, MapType, Type } from '../apimachinery/compiled-type.ts';
 
 /** The store's object size limit. An object with more defaults could not be written. */
 export const maxDefaultBytes = 1.5 * 2 ** 20;

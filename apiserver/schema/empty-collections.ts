@@ -1,7 +1,7 @@
 // Decoding drops an empty list or map, as storage does. Go keeps it until then, and a few of
 // kube-apiserver's rules tell it from an absent one, so decoding records what it has dropped.
-import { isSet } from '../apimachinery/field-accessors.js';
-import type { JsonObject } from '../apimachinery/kube-object.js';
+import { isSet } from '../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../apimachinery/kube-object.ts';
 
 const droppedFields = new WeakMap<JsonObject, readonly string[]>();
 

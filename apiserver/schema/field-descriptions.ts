@@ -1,8 +1,8 @@
 // Kubernetes' descriptions of built-in types and fields, for OpenAPI and `kubectl explain`.
 // scripts/build-field-descriptions.mjs extracts them from dev dependencies. They are loaded on
 // first use; if they were not built, type descriptions say how to build them.
-import { hasPackageFile, readPackageFile } from '../paths.js';
-import type { SchemaName } from './type-registry.js';
+import { hasPackageFile, readPackageFile } from '../paths.ts';
+import type { SchemaName } from './type-registry.ts';
 
 /** Type and field descriptions, by client library model name (`V1Pod`, `CoreV1Event`). */
 export type FieldDescriptions = Readonly<

@@ -1,5 +1,5 @@
 // Converts a JSON pointer to a field path such as `spec.containers[0].name`, and to a sort key.
-import type { Type } from '../apimachinery/compiled-type.js';
+import type { Type } from '../apimachinery/compiled-type.ts';
 
 export interface FieldPosition {
   readonly field: string;

@@ -3,17 +3,17 @@
 // definition, so that each compiles separately. Decoding has checked the types, so fields without
 // constraints are left out. As in Go, an empty string or list counts as missing, and a missing
 // struct is validated as its zero value.
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import type { Type } from '../apimachinery/compiled-type.js';
-import { refName, type SchemaName, type TypeRegistry } from './type-registry.js';
-import { objectMetaName, typeOf } from './compile-type.js';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import type { Type } from '../apimachinery/compiled-type.ts';
+import { refName, type SchemaName, type TypeRegistry } from './type-registry.ts';
+import { objectMetaName, typeOf } from './compile-type.ts';
 import {
   uniqueKeyField,
   isRequiredEnforced,
   isEnumChecked,
   isValidatedWhenMissing,
   isValidatedByKind,
-} from './required-overrides.js';
+} from './required-overrides.ts';
 
 export interface JsonSchema {
   readonly struct?: SchemaName;

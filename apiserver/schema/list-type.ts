@@ -1,10 +1,10 @@
 // Derives from a list's schema how its items are owned and merged.
-import { compareUtf8 } from '../apimachinery/utf8-compare.js';
-import type { Json } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import type { ListType, Type } from '../apimachinery/compiled-type.js';
-import { nullDefaultOf } from './default-values.js';
-import type { TypeRegistry } from './type-registry.js';
+import { compareUtf8 } from '../apimachinery/utf8-compare.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import type { ListType, Type } from '../apimachinery/compiled-type.ts';
+import { nullDefaultOf } from './default-values.ts';
+import type { TypeRegistry } from './type-registry.ts';
 
 export function compileListType(
   node: SchemaNode,

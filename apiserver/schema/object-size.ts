@@ -1,6 +1,6 @@
 // The size limit of a stored object.
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { encodeObject } from './protobuf/encode.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { encodeObject } from './protobuf/encode.ts';
 
 /** etcd's default limit of a request, which is what a real cluster's objects must fit in. */
 export const maxObjectBytes = 1.5 * 2 ** 20;

@@ -1,20 +1,20 @@
 // Normalizes an object as Go's decoder would: drops unknown fields, nulls and empty `omitempty`
 // collections, canonicalizes quantities and times, and adds zero values. The same pass notices
 // values of the wrong type and leaves them in place, so that findDecodeError can describe them.
-import { keyPath } from '../apimachinery/json/util.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { canonicalQuantity, trimQuantity } from '../apimachinery/quantity.js';
-import { formatMicroTime, formatTime, isCanonicalTime, parseTime } from '../apimachinery/time.js';
+import { keyPath } from '../apimachinery/json/util.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import { canonicalQuantity, trimQuantity } from '../apimachinery/quantity.ts';
+import { formatMicroTime, formatTime, isCanonicalTime, parseTime } from '../apimachinery/time.ts';
 import type {
   Field,
   LeafKind,
   MapType,
   Type,
   UnknownFields,
-} from '../apimachinery/compiled-type.js';
-import { findDecodeError } from './decode-error.js';
-import { fillStructZeros, fillZeros } from './zero-values.js';
-import { dropEmptyCollection } from './empty-collections.js';
+} from '../apimachinery/compiled-type.ts';
+import { findDecodeError } from './decode-error.ts';
+import { fillStructZeros, fillZeros } from './zero-values.ts';
+import { dropEmptyCollection } from './empty-collections.ts';
 
 /** kube-apiserver's decoder has the same limit. */
 const maxUnknownFields = 100;

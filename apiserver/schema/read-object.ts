@@ -1,6 +1,6 @@
 // Converts parsed JSON to a KubeObject in kube-apiserver's order: checks the GVK, checks types,
 // handles unknown and duplicate fields according to fieldValidation, and applies defaults.
-import { badRequest, entityTooLarge } from '../apimachinery/api-error.js';
+import { badRequest, entityTooLarge } from '../apimachinery/api-error.ts';
 import {
   apiVersionOf,
   isJsonObject,
@@ -10,15 +10,15 @@ import {
   type JsonObject,
   type KubeObject,
   jsonKind,
-} from '../apimachinery/kube-object.js';
-import { stringifyJson, type WholeFloat } from '../apimachinery/json/json.js';
-import type { UnknownFields } from '../apimachinery/compiled-type.js';
-import type { Incremental } from '../apimachinery/incremental.js';
-import { typeOf } from './compile-type.js';
-import { fillDefaults, maxDefaultBytes, smallDefaultBytes } from './defaults.js';
-import type { SchemaName, TypeRegistry } from './type-registry.js';
-import { prune } from './prune.js';
-import type { Validator } from './validator.js';
+} from '../apimachinery/kube-object.ts';
+import { stringifyJson, type WholeFloat } from '../apimachinery/json/json.ts';
+import type { UnknownFields } from '../apimachinery/compiled-type.ts';
+import type { Incremental } from '../apimachinery/incremental.ts';
+import { typeOf } from './compile-type.ts';
+import { fillDefaults, maxDefaultBytes, smallDefaultBytes } from './defaults.ts';
+import type { SchemaName, TypeRegistry } from './type-registry.ts';
+import { prune } from './prune.ts';
+import type { Validator } from './validator.ts';
 
 export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 

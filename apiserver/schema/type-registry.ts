@@ -1,8 +1,8 @@
 // The registry of schemas by definition name. Built-in types are loaded from schemas/ on first use,
 // and CRD types are added and removed at run time. `derived` caches data compiled from them.
-import type { GroupVersionKind } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import { readPackageFile } from '../paths.js';
+import type { GroupVersionKind } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import { readPackageFile } from '../paths.ts';
 
 /** Key of a definition, e.g. `io.k8s.api.core.v1.Pod`. */
 export type SchemaName = string;

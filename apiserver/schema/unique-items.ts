@@ -1,5 +1,5 @@
 // Finds duplicate list items in one pass, comparing whole items or one field.
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.ts';
 
 /**
  * Returns a canonical string that is the same only for equal values. Keys are sorted; 1n equals 1.

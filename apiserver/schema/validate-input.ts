@@ -3,12 +3,12 @@
 // field and what it accepts, which is the `title` of its schema or follows from the keywords.
 import assert from 'node:assert/strict';
 import { compileFunction } from 'node:vm';
-import { InputError, isRecord, isString, show, within } from '../../runtime/options/fields.js';
-import { parseGoDuration } from '../apimachinery/duration.js';
-import { readDocuments } from '../apimachinery/manifest-reader.js';
-import { parseQuantity } from '../apimachinery/quantity.js';
-import type { FieldPath } from '../apimachinery/yaml/field-line.js';
-import { readPackageFile } from '../paths.js';
+import { InputError, isRecord, isString, show, within } from '../../runtime/options/fields.ts';
+import { parseGoDuration } from '../apimachinery/duration.ts';
+import { readDocuments } from '../apimachinery/manifest-reader.ts';
+import { parseQuantity } from '../apimachinery/quantity.ts';
+import type { FieldPath } from '../apimachinery/yaml/field-line.ts';
+import { readPackageFile } from '../paths.ts';
 
 /** A schema file, or one of its `definitions`. */
 type SchemaName = `${'config' | 'scenario' | 'test-rules' | 'pod-behaviors'}${'' | `#${string}`}`;

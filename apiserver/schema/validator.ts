@@ -1,20 +1,20 @@
 // Checks an object's types (decodeError, a 400) and constraints (validate, a 422). Built-in types
 // use generated validators, and custom resources use their CRD's schema.
-import { badRequest, type ApiError } from '../apimachinery/api-error.js';
-import type { FieldError } from '../apimachinery/validation/field-error.js';
-import type { WholeFloat } from '../apimachinery/json/json.js';
-import { parseApiVersion, stringOrEmpty, type JsonObject } from '../apimachinery/kube-object.js';
-import { defaultRelease, type Release } from '../releases/release.js';
-import { typeOf } from './compile-type.js';
-import { findDecodeError, findFieldDecodeError, findWholeFloatError } from './decode-error.js';
-import type { SchemaName, TypeRegistry } from './type-registry.js';
-import { validateBuiltIn } from './built-in-validators.js';
-import { nestError } from './structural/value-validation/context.js';
+import { badRequest, type ApiError } from '../apimachinery/api-error.ts';
+import type { FieldError } from '../apimachinery/validation/field-error.ts';
+import type { WholeFloat } from '../apimachinery/json/json.ts';
+import { parseApiVersion, stringOrEmpty, type JsonObject } from '../apimachinery/kube-object.ts';
+import { defaultRelease, type Release } from '../releases/release.ts';
+import { typeOf } from './compile-type.ts';
+import { findDecodeError, findFieldDecodeError, findWholeFloatError } from './decode-error.ts';
+import type { SchemaName, TypeRegistry } from './type-registry.ts';
+import { validateBuiltIn } from './built-in-validators.ts';
+import { nestError } from './structural/value-validation/context.ts';
 import {
   validateCustomResource,
   embeddedDecodeError,
   embeddedResources,
-} from './structural/validate-custom-resource.js';
+} from './structural/validate-custom-resource.ts';
 
 export class Validator {
   readonly #types: TypeRegistry;

@@ -1,10 +1,10 @@
 // Go serializes some fields even when they are unset: structs held by value, and fields without
 // `omitempty`. Generated clients rely on them. `x-zero-values` in the type data lists these fields.
-import { cloneJson } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
-import type { MapType, Type } from '../apimachinery/compiled-type.js';
-import type { TypeRegistry } from './type-registry.js';
+import { cloneJson } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../apimachinery/schema-node.ts';
+import type { MapType, Type } from '../apimachinery/compiled-type.ts';
+import type { TypeRegistry } from './type-registry.ts';
 
 /** Returns what Go writes for an empty value of a struct type, nested structs included. */
 export function zeroStruct(node: SchemaNode, types: TypeRegistry): JsonObject {

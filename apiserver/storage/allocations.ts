@@ -1,15 +1,15 @@
 // Exclusive allocations, such as a Service's cluster IPs and node ports. Each is a key that is
 // written and deleted in the transaction of its owner, so it can neither be shared nor leak.
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import { prefixEnd, type KeyValueStore, type Op } from '../../store/index.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { invalidObject } from '../apimachinery/validation/field-error.js';
-import { decodeKey, encodeKey, type KeyLayout } from './keys.js';
-import { nodePortKeyPrefix, portsInBitmap } from './node-port-bitmap.js';
-import { lockKeyOf, type WritePrecondition } from './preconditions.js';
-import type { Allocation, PreconditionHook, StoredResource } from './storage-types.js';
-import { mapStoreErrors } from './store-errors.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import { prefixEnd, type KeyValueStore, type Op } from '../../store/index.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { invalidObject } from '../apimachinery/validation/field-error.ts';
+import { decodeKey, encodeKey, type KeyLayout } from './keys.ts';
+import { nodePortKeyPrefix, portsInBitmap } from './node-port-bitmap.ts';
+import { lockKeyOf, type WritePrecondition } from './preconditions.ts';
+import type { Allocation, PreconditionHook, StoredResource } from './storage-types.ts';
+import { mapStoreErrors } from './store-errors.ts';
 
 /** The number of conflicts after which the error is returned to the client. */
 const maxFailures = 16;

@@ -4,10 +4,10 @@
 //
 // The embedded store is always read. The cache would save it only 3% of a Pod's update, and would
 // make a no-op pass through admission again if another write overlaps it.
-import type { KeyValue } from '../../store/index.js';
-import type { StoredEntry } from './cache/entry.js';
-import type { LockHandle } from './key-locks.js';
-import type { WriteTarget } from './write-target.js';
+import type { KeyValue } from '../../store/index.ts';
+import type { StoredEntry } from './cache/entry.ts';
+import type { LockHandle } from './key-locks.ts';
+import type { WriteTarget } from './write-target.ts';
 
 export type CachedValue = Pick<KeyValue, 'value' | 'modRevision'>;
 

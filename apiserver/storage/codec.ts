@@ -12,18 +12,18 @@
 //                                                   toSparseBytes and withZeros
 //   decode          stored bytes -> object          before an update
 //   print           object       -> served bytes    for a response that was never stored
-import { printMembers } from '../apimachinery/json/go-json.js';
-import { encodeUtf8, decodeUtf8 } from '../../runtime/text/utf8.js';
-import { concatUnpooled, encodeUnpooled } from '../../runtime/memory/unpooled.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
-import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.js';
-import { metadataSpans, textWithoutManagedFields } from '../apimachinery/json/metadata-offsets.js';
-import { getInternedJson } from '../apimachinery/json/interned.js';
-import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
-import { hasOmittedDefaults, trackOmittedDefaults } from '../schema/structural/coerce-stored.js';
-import type { StorageHooks } from './storage-hooks.js';
-import { retryDecryption, unreadable } from './decryption-state.js';
-import { closeBrace, newline, quote } from '../apimachinery/json/char-codes.js';
+import { printMembers } from '../apimachinery/json/go-json.ts';
+import { encodeUtf8, decodeUtf8 } from '../../runtime/text/utf8.ts';
+import { concatUnpooled, encodeUnpooled } from '../../runtime/memory/unpooled.ts';
+import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.ts';
+import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.ts';
+import { metadataSpans, textWithoutManagedFields } from '../apimachinery/json/metadata-offsets.ts';
+import { getInternedJson } from '../apimachinery/json/interned.ts';
+import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.ts';
+import { hasOmittedDefaults, trackOmittedDefaults } from '../schema/structural/coerce-stored.ts';
+import type { StorageHooks } from './storage-hooks.ts';
+import { retryDecryption, unreadable } from './decryption-state.ts';
+import { closeBrace, newline, quote } from '../apimachinery/json/char-codes.ts';
 
 /** Describes a kind's stored and served representations. */
 export interface ObjectForm extends StorageHooks {

@@ -1,13 +1,13 @@
 // Sends one attempt of a write to the store as a transaction, and builds the result of its success.
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { encodeUnpooled } from '../../runtime/memory/unpooled.js';
-import { requestIdKey, type Op, type Txn, type TxnResult } from '../../store/index.js';
-import { supersedeCachedObject } from './cached-object.js';
-import { buildTxn, type WritePrecondition } from './preconditions.js';
-import type { Mutation, WriteResult } from './storage-types.js';
-import { isStoreFull, toWriteError } from './store-errors.js';
-import { CommittedResult } from './write-result.js';
-import type { WriteTarget } from './write-target.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { encodeUnpooled } from '../../runtime/memory/unpooled.ts';
+import { requestIdKey, type Op, type Txn, type TxnResult } from '../../store/index.ts';
+import { supersedeCachedObject } from './cached-object.ts';
+import { buildTxn, type WritePrecondition } from './preconditions.ts';
+import type { Mutation, WriteResult } from './storage-types.ts';
+import { isStoreFull, toWriteError } from './store-errors.ts';
+import { CommittedResult } from './write-result.ts';
+import type { WriteTarget } from './write-target.ts';
 
 /** A mutation that is ready to be committed. */
 export interface Attempt {

@@ -1,8 +1,8 @@
 // The encryption layer records here what the codec needs to know about a stored value. The notes
 // are keyed by the byte array, so the caches in between do not have to carry them.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { ApiError } from '../apimachinery/api-error.js';
-import type { KeyValue, KeyValueStore } from '../../store/index.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { ApiError } from '../apimachinery/api-error.ts';
+import type { KeyValue, KeyValueStore } from '../../store/index.ts';
 
 /** The store as the API sees it. It has `decrypt` if encryption at rest is configured. */
 export interface DecryptingStore extends KeyValueStore {

@@ -1,7 +1,7 @@
 // Reads what a recovery must know about a stored value without decoding or decrypting it.
-import type { KeyValue, ValueFacts } from '../../store/index.js';
-import { isEncrypted } from './decryption-state.js';
-import { decodeKey } from './keys.js';
+import type { KeyValue, ValueFacts } from '../../store/index.ts';
+import { isEncrypted } from './decryption-state.ts';
+import { decodeKey } from './keys.ts';
 
 export function describeValue({ key, value }: KeyValue): ValueFacts {
   const name = decodeKey(key);

@@ -1,6 +1,6 @@
 // Finds out which key layout a store uses, so that a real cluster's data needs no flag.
-import { prefixEnd, type KeyValueStore } from '../../store/index.js';
-import { decodeKey, encodeKey, type StorageLayout } from './keys.js';
+import { prefixEnd, type KeyValueStore } from '../../store/index.ts';
+import { decodeKey, encodeKey, type StorageLayout } from './keys.ts';
 
 /** Key prefixes below the root that occur in only one layout. */
 const markers: Readonly<Record<StorageLayout, readonly string[]>> = {

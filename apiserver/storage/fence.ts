@@ -1,7 +1,7 @@
 // A fence ties writes to the leadership term in which they were decided. Stopping a former leader's
 // controllers is not enough, because a paused process resumes with writes that are already queued.
-import type { KeyValueStore, Txn, TxnResult } from '../../store/index.js';
-import { StoreDecorator } from './store-decorator.js';
+import type { KeyValueStore, Txn, TxnResult } from '../../store/index.ts';
+import { StoreDecorator } from './store-decorator.ts';
 
 /**
  * Runs a write transaction so that it is ordered before all writes of later terms, or not applied.

@@ -1,11 +1,11 @@
 // Notifies a controller of all objects of one kind, and then of each change, synchronously with the
 // cache. If the cache is reset (the store watch failed or the CRD changed), the old and new
 // contents are compared, so that no change or deletion is missed.
-import type { StoredEntry } from './cache/entry.js';
-import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { UnreadableValue } from './decryption-state.js';
+import type { StoredEntry } from './cache/entry.ts';
+import type { KnownEntries, WatchCache } from './cache/watch-cache.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { UnreadableValue } from './decryption-state.ts';
 
 /** A change to an object since the last notification. At least one of the states is set. */
 export interface InformerEvent {

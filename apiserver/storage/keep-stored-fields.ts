@@ -1,12 +1,12 @@
 // A write of a custom resource prunes it to the schemas of the requested version and of the storage
 // version. A controller that changes only metadata must not lose data in that way.
-import { encodeUnpooled } from '../../runtime/memory/unpooled.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { goJson, printMembers } from '../apimachinery/json/go-json.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
-import { parseStored } from './codec.js';
-import type { StorageVersion } from './storage-version.js';
+import { encodeUnpooled } from '../../runtime/memory/unpooled.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { goJson, printMembers } from '../apimachinery/json/go-json.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.ts';
+import { parseStored } from './codec.ts';
+import type { StorageVersion } from './storage-version.ts';
 
 /**
  * Returns the value to store: `next`, or if that lacks a field of `previous`, the version and the

@@ -2,8 +2,8 @@
 // key after losing a race on it, or if others are already queued. Concurrent writers of one object
 // therefore need at most two attempts each, instead of one per competitor. A writer with a slow
 // webhook needs a few more, because it holds its lock only for a limited time.
-import type { Clock } from '../../runtime/time/clock.js';
-import { tooManyRequests } from '../apimachinery/api-error.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { tooManyRequests } from '../apimachinery/api-error.ts';
 
 const maxWaiters = 10_000;
 

@@ -1,8 +1,8 @@
 // Counts the keys of a store by prefix, for `frontdesk inspect` and `frontdesk open`.
-import type { KeyValueStore } from '../../store/index.js';
-import { loadKind } from './cache/initial-list.js';
-import { decodeKey } from './keys.js';
-import { isEncrypted } from './decryption-state.js';
+import type { KeyValueStore } from '../../store/index.ts';
+import { loadKind } from './cache/initial-list.ts';
+import { decodeKey } from './keys.ts';
+import { isEncrypted } from './decryption-state.ts';
 
 export interface KeySummary {
   readonly revision: number;

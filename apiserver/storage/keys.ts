@@ -1,6 +1,6 @@
 // Maps objects to storage keys. There are two layouts: frontdesk's own
 // (`/registry/<plural>/<namespace>/<name>`) and kube-apiserver's, which differs for a few kinds.
-import { badRequest } from '../apimachinery/api-error.js';
+import { badRequest } from '../apimachinery/api-error.ts';
 
 export type StorageLayout = 'frontdesk' | 'kubernetes';
 

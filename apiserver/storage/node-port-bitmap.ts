@@ -1,15 +1,15 @@
 // kube-apiserver records allocated node ports in one bitmap, while frontdesk has a key per port.
 // Where a store has that bitmap, frontdesk reads it and updates it in the Service's transaction, so
 // that the two servers never allocate the same port.
-import { internalError } from '../apimachinery/api-error.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { KeyValueStore } from '../../store/index.js';
-import { requireUnchanged, type WritePrecondition } from './preconditions.js';
-import { mapStoreErrors } from './store-errors.js';
-import { decodeKey, encodeKey, type KeyLayout } from './keys.js';
-import type { PreconditionHook, StoredResource } from './storage-types.js';
-import { protobufToJson } from './stored-protobuf.js';
+import { internalError } from '../apimachinery/api-error.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { KeyValueStore } from '../../store/index.ts';
+import { requireUnchanged, type WritePrecondition } from './preconditions.ts';
+import { mapStoreErrors } from './store-errors.ts';
+import { decodeKey, encodeKey, type KeyLayout } from './keys.ts';
+import type { PreconditionHook, StoredResource } from './storage-types.ts';
+import { protobufToJson } from './stored-protobuf.ts';
 
 /** The prefix of frontdesk's own keys, relative to the registry root. */
 export const nodePortKeyPrefix = '/ranges/servicenodeports/';

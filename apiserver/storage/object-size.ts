@@ -1,11 +1,11 @@
 // Rejects an object that is too large to store.
-import { StoreError } from '../../store/index.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { isOversized } from '../schema/object-size.js';
-import type { StoredResource } from './storage-types.js';
-import { toApiError } from './store-errors.js';
+import { StoreError } from '../../store/index.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { isOversized } from '../schema/object-size.ts';
+import type { StoredResource } from './storage-types.ts';
+import { toApiError } from './store-errors.ts';
 
-export { maxObjectBytes } from '../schema/object-size.js';
+export { maxObjectBytes } from '../schema/object-size.ts';
 
 export const objectTooLarge = (): unknown => toApiError(new StoreError('request-too-large'));
 

@@ -10,16 +10,16 @@
 // Before any of this, each failed precondition can reject the write through its `onFailure`.
 //
 // commit.ts sends the transaction, and cached-object.ts explains an attempt without a read.
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import type { KeyValue, TxnResult } from '../../store/index.js';
-import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
-import { findCachedObject, type CachedValue } from './cached-object.js';
-import { commit, finishCommit, type Attempt } from './commit.js';
-import { isStaleEncryption } from './decryption-state.js';
-import { keepStoredFields } from './keep-stored-fields.js';
-import { LockHandle } from './key-locks.js';
-import { rejectOversizedValue } from './object-size.js';
-import { findFailedPreconditions, lockKeyOf, type WritePrecondition } from './preconditions.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import type { KeyValue, TxnResult } from '../../store/index.ts';
+import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.ts';
+import { findCachedObject, type CachedValue } from './cached-object.ts';
+import { commit, finishCommit, type Attempt } from './commit.ts';
+import { isStaleEncryption } from './decryption-state.ts';
+import { keepStoredFields } from './keep-stored-fields.ts';
+import { LockHandle } from './key-locks.ts';
+import { rejectOversizedValue } from './object-size.ts';
+import { findFailedPreconditions, lockKeyOf, type WritePrecondition } from './preconditions.ts';
 import type {
   Mutation,
   ObjectLocation,
@@ -27,10 +27,10 @@ import type {
   StoredObject,
   WriteOptions,
   WriteResult,
-} from './storage-types.js';
-import { mapStoreErrors } from './store-errors.js';
-import { dryRunResult, unchangedResult } from './write-result.js';
-import type { WriteDeps, WriteTarget } from './write-target.js';
+} from './storage-types.ts';
+import { mapStoreErrors } from './store-errors.ts';
+import { dryRunResult, unchangedResult } from './write-result.ts';
+import type { WriteDeps, WriteTarget } from './write-target.ts';
 
 /** Like an UpdateFunction, but it is also called if the object does not exist. */
 export type Decide = (current: StoredObject | undefined) => MaybePromise<Outcome>;

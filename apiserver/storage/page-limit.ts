@@ -1,6 +1,6 @@
 // Chooses the number of keys for each read of a range, so that a page has about the same size
 // whatever its values are. An external etcd limits a read only by its number of keys.
-import type { KeyValue } from '../../store/index.js';
+import type { KeyValue } from '../../store/index.ts';
 
 export const targetPageBytes = 2 * 2 ** 20;
 /** Large values can follow small ones, so the embedded store also ends a page at this size. */

@@ -1,15 +1,15 @@
 // The preconditions and extra operations that commit in one transaction with an object, on the
 // built-in store and on etcd alike. A cache may reject a write early, but only these can permit it.
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
 import {
   prefixEnd,
   type Compare,
   type KeyValueStore,
   type Op,
   type Txn,
-} from '../../store/index.js';
-import type { ApiError } from '../apimachinery/api-error.js';
-import { encodeKey } from './keys.js';
+} from '../../store/index.ts';
+import type { ApiError } from '../apimachinery/api-error.ts';
+import { encodeKey } from './keys.ts';
 
 /** Requires the key's mod revision to equal `revision`. 0 requires that the key does not exist. */
 export interface KeyCondition {

@@ -1,6 +1,6 @@
 // Reads a range of keys at one revision, and holds only one page of it at a time.
-import type { KeyValueStore, RangeQuery, RangeResult } from '../../store/index.js';
-import { firstPageLimit, maxPageBytes, nextPageLimit } from './page-limit.js';
+import type { KeyValueStore, RangeQuery, RangeResult } from '../../store/index.ts';
+import { firstPageLimit, maxPageBytes, nextPageLimit } from './page-limit.ts';
 
 /** Yields at least one page. The first has the revision and the count of the whole range. */
 export async function* readPages(

@@ -1,13 +1,13 @@
 // Stores the public half of the recovery key. It is an ordinary key outside the API's prefix, so a
 // release that does not know it still replicates it and keeps it.
-import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.js';
+import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.ts';
 import {
   maySetRecoveryKey,
   recoveryKeyRecordKey,
   type KeyValueStore,
   type RecoveryKeyTxn,
-} from '../../store/index.js';
-import { parsePublicRecoveryKey, type PublicRecoveryKey } from '../pki/recovery-key.js';
+} from '../../store/index.ts';
+import { parsePublicRecoveryKey, type PublicRecoveryKey } from '../pki/recovery-key.ts';
 
 export interface RecoveryKeyRecord {
   /** Undefined if the cluster has none. */

@@ -1,22 +1,22 @@
 // Reads and writes the objects of one resource, like kube-apiserver's storage.Interface. Reads are
 // served from the watch cache. Writes go to the store, with optimistic concurrency.
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import { encodeUnpooled } from '../../runtime/memory/unpooled.js';
-import type { Op } from '../../store/index.js';
-import { alreadyExists, notFound } from '../apimachinery/api-error.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { allocationsOf, listAllocated } from './allocations.js';
-import type { StoredEntry } from './cache/entry.js';
-import { historicalState, listPage, releaseWhenSent, type ListQuery } from './cache/lists.js';
-import type { ReadVersion, WatchStart } from './cache/read-version.js';
-import type { ListPage, PreparedWatch } from './cache/watch-cache-types.js';
-import type { CacheWatcherOptions } from './cache/cache-watcher.js';
-import type { Codec } from './codec.js';
-import type { KeyLayout } from './keys.js';
-import { ObjectWrite, type Decide } from './object-write.js';
-import type { WriteDeps } from './write-target.js';
-import type { RangeCondition } from './preconditions.js';
-import { StorageVersion } from './storage-version.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import { encodeUnpooled } from '../../runtime/memory/unpooled.ts';
+import type { Op } from '../../store/index.ts';
+import { alreadyExists, notFound } from '../apimachinery/api-error.ts';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import { allocationsOf, listAllocated } from './allocations.ts';
+import type { StoredEntry } from './cache/entry.ts';
+import { historicalState, listPage, releaseWhenSent, type ListQuery } from './cache/lists.ts';
+import type { ReadVersion, WatchStart } from './cache/read-version.ts';
+import type { ListPage, PreparedWatch } from './cache/watch-cache-types.ts';
+import type { CacheWatcherOptions } from './cache/cache-watcher.ts';
+import type { Codec } from './codec.ts';
+import type { KeyLayout } from './keys.ts';
+import { ObjectWrite, type Decide } from './object-write.ts';
+import type { WriteDeps } from './write-target.ts';
+import type { RangeCondition } from './preconditions.ts';
+import { StorageVersion } from './storage-version.ts';
 import type {
   Allocation,
   Mutation,
@@ -24,7 +24,7 @@ import type {
   UpdateFunction,
   WriteOptions,
   WriteResult,
-} from './storage-types.js';
+} from './storage-types.ts';
 
 export interface ResourceStorageDeps extends Omit<WriteDeps, 'storageVersion'> {
   readonly layout: KeyLayout;

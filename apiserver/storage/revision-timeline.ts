@@ -1,7 +1,7 @@
 // An in-memory, bounded record of when this server saw each revision and which user wrote recent
 // ones. The store has no timestamps and objects name only field managers, so history queries by
 // time or user rely on it.
-import type { Clock } from '../../runtime/time/clock.js';
+import type { Clock } from '../../runtime/time/clock.ts';
 
 export interface Author {
   readonly user: string;

@@ -4,12 +4,12 @@
 // One read runs at a time. It fetches a page of revisions, which goes to every watcher that is
 // waiting for one of them. The latest pages are kept briefly for watchers that are slower or
 // arrive later, so no read waits for a watcher.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../../store/index.js';
-import type { Change } from './cache/event-history.js';
-import { ExpiringMap } from './cache/expiring-map.js';
-import { replayFromStore, type ReplaySource } from './store-replay.js';
-import type { Memory } from '../../runtime/memory/memory.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../../store/index.ts';
+import type { Change } from './cache/event-history.ts';
+import { ExpiringMap } from './cache/expiring-map.ts';
+import { replayFromStore, type ReplaySource } from './store-replay.ts';
+import type { Memory } from '../../runtime/memory/memory.ts';
 
 /** In `Change.sizeBytes`, which is twice what the store sends. */
 const maxPageBytes = 16 * 2 ** 20;

@@ -1,5 +1,5 @@
 // The hooks that convert an object between its stored and served forms.
-import type { Json, KubeObject } from '../apimachinery/kube-object.js';
+import type { Json, KubeObject } from '../apimachinery/kube-object.ts';
 
 /** How a resource's objects change between the store and the API. */
 export interface StorageHooks {

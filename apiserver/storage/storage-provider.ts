@@ -1,13 +1,13 @@
 // Builds the ResourceStorage of each resource on first use, and holds what they all share.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.js';
-import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
-import type { Fence } from './fence.js';
-import { KeyLocks, LockHandle } from './key-locks.js';
-import type { KeyLayout } from './keys.js';
-import { ResourceStorage } from './resource-storage.js';
-import type { Timeline } from './revision-timeline.js';
-import type { StoredResource, WriteRules } from './storage-types.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.ts';
+import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.ts';
+import type { Fence } from './fence.ts';
+import { KeyLocks, LockHandle } from './key-locks.ts';
+import type { KeyLayout } from './keys.ts';
+import { ResourceStorage } from './resource-storage.ts';
+import type { Timeline } from './revision-timeline.ts';
+import type { StoredResource, WriteRules } from './storage-types.ts';
 
 export interface StorageDeps<Resource> {
   readonly store: KeyValueStore;

@@ -1,10 +1,10 @@
 // The types of a write: where it goes, what the caller decides, and what the caller gets back.
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { UserInfo } from '../apimachinery/user-info.js';
-import type { FieldError } from '../apimachinery/validation/field-error.js';
-import type { CachedResource } from './cache/watch-cache-manager.js';
-import type { WritePrecondition } from './preconditions.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import type { UserInfo } from '../apimachinery/user-info.ts';
+import type { FieldError } from '../apimachinery/validation/field-error.ts';
+import type { CachedResource } from './cache/watch-cache-manager.ts';
+import type { WritePrecondition } from './preconditions.ts';
 
 /** The part of a resource descriptor that its storage needs. */
 export interface StoredResource extends CachedResource {

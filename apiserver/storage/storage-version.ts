@@ -1,22 +1,22 @@
 // Converts the objects of a write between the requested version and the stored bytes. The codec
 // does that alone, unless the resource has a conversion webhook.
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
 import {
   largeObjectBytes,
   yieldIfOverBudget,
   yieldToEventLoop,
-} from '../../runtime/scheduler/yield.js';
-import type { KeyValue, KeyValueStore, RangeResult } from '../../store/index.js';
-import { isMarkedLarge } from '../apimachinery/json/large-value-marker.js';
-import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
-import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
-import { hasOmittedDefaults } from '../schema/structural/coerce-stored.js';
-import { codecFor } from './cache/watch-cache-manager.js';
-import type { Codec } from './codec.js';
-import { withStorageKey } from './decryption-state.js';
-import { encodeKey } from './keys.js';
-import type { StoredObject, StoredResource } from './storage-types.js';
-import { toApiError } from './store-errors.js';
+} from '../../runtime/scheduler/yield.ts';
+import type { KeyValue, KeyValueStore, RangeResult } from '../../store/index.ts';
+import { isMarkedLarge } from '../apimachinery/json/large-value-marker.ts';
+import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.ts';
+import { fairnessKey, type UserInfo } from '../apimachinery/user-info.ts';
+import { hasOmittedDefaults } from '../schema/structural/coerce-stored.ts';
+import { codecFor } from './cache/watch-cache-manager.ts';
+import type { Codec } from './codec.ts';
+import { withStorageKey } from './decryption-state.ts';
+import { encodeKey } from './keys.ts';
+import type { StoredObject, StoredResource } from './storage-types.ts';
+import { toApiError } from './store-errors.ts';
 
 export interface CurrentState {
   /** Undefined if the object does not exist. */

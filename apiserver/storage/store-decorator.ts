@@ -12,7 +12,7 @@ import type {
   TxnResult,
   WatchBatch,
   WatchQuery,
-} from '../../store/index.js';
+} from '../../store/index.ts';
 
 export abstract class StoreDecorator implements KeyValueStore {
   protected readonly store: KeyValueStore;

@@ -1,7 +1,7 @@
 // Maps store errors to the API errors that kube-apiserver returns for the same etcd errors.
 // Retryable errors set retryAfterSeconds.
-import { ApiError, entityTooLarge } from '../apimachinery/api-error.js';
-import { StoreError } from '../../store/index.js';
+import { ApiError, entityTooLarge } from '../apimachinery/api-error.ts';
+import { StoreError } from '../../store/index.ts';
 
 /** Explains a prolonged loss of quorum, for which an immediate retry is pointless. */
 export class NoQuorumError extends Error {}

@@ -1,9 +1,9 @@
 // Replays a kind's changes from the store's MVCC history once the in-memory history has evicted
 // them. Throws StoreError 'compacted' if the store has compacted them too.
-import { StoredEntry, type EntryReader } from './cache/entry.js';
-import { Change } from './cache/event-history.js';
-import { decodeKey, encodeKey } from './keys.js';
-import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../../store/index.js';
+import { StoredEntry, type EntryReader } from './cache/entry.ts';
+import { Change } from './cache/event-history.ts';
+import { decodeKey, encodeKey } from './keys.ts';
+import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../../store/index.ts';
 
 export interface ReplaySource {
   readonly store: KeyValueStore;

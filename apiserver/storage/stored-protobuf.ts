@@ -1,10 +1,10 @@
 // kube-apiserver stores built-in kinds as `k8s\0` followed by protobuf. frontdesk reads such values
 // and writes JSON, which kube-apiserver also reads.
-import { WireReader } from '../../runtime/protobuf/wire-reader.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
-import { decodeProtobuf } from '../schema/protobuf/decode.js';
-import { messageNameOf, protobufMagic } from '../schema/protobuf/descriptors.js';
+import { WireReader } from '../../runtime/protobuf/wire-reader.ts';
+import { stringifyJson } from '../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.ts';
+import { decodeProtobuf } from '../schema/protobuf/decode.ts';
+import { messageNameOf, protobufMagic } from '../schema/protobuf/descriptors.ts';
 
 /**
  * Beta versions whose messages have the field numbers of the stable version, with the kinds for

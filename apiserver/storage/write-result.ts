@@ -1,9 +1,9 @@
 // Builds the result of a write, with the bytes of its response.
 import assert from 'node:assert/strict';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { WatchCache } from './cache/watch-cache-manager.js';
-import type { Mutation, StoredObject, WriteResult } from './storage-types.js';
-import type { StorageVersion } from './storage-version.js';
+import type { KubeObject } from '../apimachinery/kube-object.ts';
+import type { WatchCache } from './cache/watch-cache-manager.ts';
+import type { Mutation, StoredObject, WriteResult } from './storage-types.ts';
+import type { StorageVersion } from './storage-version.ts';
 
 interface ResultDeps {
   readonly cache: WatchCache;

@@ -1,12 +1,12 @@
 // The object that a write addresses, and what the steps of that write share.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.js';
-import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
-import type { Fence } from './fence.js';
-import type { KeyLocks } from './key-locks.js';
-import type { Timeline } from './revision-timeline.js';
-import type { ObjectLocation, StoredResource, WriteOptions, WriteRules } from './storage-types.js';
-import type { StorageVersion } from './storage-version.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.ts';
+import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.ts';
+import type { Fence } from './fence.ts';
+import type { KeyLocks } from './key-locks.ts';
+import type { Timeline } from './revision-timeline.ts';
+import type { ObjectLocation, StoredResource, WriteOptions, WriteRules } from './storage-types.ts';
+import type { StorageVersion } from './storage-version.ts';
 
 /** The dependencies that all writes of one resource share. */
 export interface WriteDeps {

@@ -1,24 +1,24 @@
 // Calls CRD conversion webhooks, sending the objects in batches.
-import { goJson } from '../apimachinery/json/go-json.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { ApiError, quote } from '../apimachinery/api-error.js';
-import { formatFieldErrors } from '../apimachinery/validation/field-error.js';
-import { cloneJson, equalJson } from '../apimachinery/json/json.js';
+import { goJson } from '../apimachinery/json/go-json.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { ApiError, quote } from '../apimachinery/api-error.ts';
+import { formatFieldErrors } from '../apimachinery/validation/field-error.ts';
+import { cloneJson, equalJson } from '../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../apimachinery/kube-object.js';
-import { isMarkedLarge, markLargeValue } from '../apimachinery/json/large-value-marker.js';
-import { validateAnnotationNames, validateLabels } from '../apimachinery/validation/object-meta.js';
-import { getObject, getObjects, getString } from '../apimachinery/field-accessors.js';
-import type { WebhookClient } from './webhook-client.js';
+} from '../apimachinery/kube-object.ts';
+import { isMarkedLarge, markLargeValue } from '../apimachinery/json/large-value-marker.ts';
+import { validateAnnotationNames, validateLabels } from '../apimachinery/validation/object-meta.ts';
+import { getObject, getObjects, getString } from '../apimachinery/field-accessors.ts';
+import type { WebhookClient } from './webhook-client.ts';
 import {
   resolveWebhookEndpoint,
   SimulatedWebhookError,
   type ServiceLookup,
-} from './service-resolver.js';
+} from './service-resolver.ts';
 
 export interface ConversionWebhook {
   readonly client: JsonObject;

@@ -2,8 +2,8 @@
 // where a connection that hangs delays only one call.
 import { connect, constants, type ClientHttp2Session, type OutgoingHttpHeaders } from 'node:http2';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import type { WebhookResponse } from './response.js';
-import { isCertificateError } from './webhook-error.js';
+import type { WebhookResponse } from './response.ts';
+import { isCertificateError } from './webhook-error.ts';
 
 export interface WebhookRequest {
   /** The host and port of the webhook's URL. */

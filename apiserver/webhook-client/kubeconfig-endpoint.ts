@@ -5,15 +5,15 @@ import {
   readCredentials,
   readServerEndpoint,
   unsupportedField,
-} from '../kubeconfig/connection.js';
+} from '../kubeconfig/connection.ts';
 import {
   parseKubeconfig,
   resolveCurrentContext,
   type Kubeconfig,
   type User,
-} from '../kubeconfig/kubeconfig.js';
-import type { ReadText } from '../apimachinery/settings-text.js';
-import type { WebhookEndpoint } from './webhook-client.js';
+} from '../kubeconfig/kubeconfig.ts';
+import type { ReadText } from '../apimachinery/settings-text.ts';
+import type { WebhookEndpoint } from './webhook-client.ts';
 
 /** Returns the webhook of the current context. Calls go to exactly its URL. */
 export async function endpointFromKubeconfig(

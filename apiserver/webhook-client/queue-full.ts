@@ -1,5 +1,5 @@
 // The error for a webhook call that the concurrency limiter rejects.
-import { ApiError, tooManyRequests } from '../apimachinery/api-error.js';
+import { ApiError, tooManyRequests } from '../apimachinery/api-error.ts';
 
 const retryAfterSeconds = 1;
 

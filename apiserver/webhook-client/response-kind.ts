@@ -1,13 +1,13 @@
 // Checks the kind and apiVersion of a webhook response. Like Go's client, it defaults missing
 // values to the expected ones, so a denial without a kind is still a denial.
-import { quote } from '../apimachinery/api-error.js';
+import { quote } from '../apimachinery/api-error.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type GroupVersionKind,
-} from '../apimachinery/kube-object.js';
-import { getString } from '../apimachinery/field-accessors.js';
+} from '../apimachinery/kube-object.ts';
+import { getString } from '../apimachinery/field-accessors.ts';
 
 /** The versions that the review API groups have. */
 const versions = ['v1', 'v1beta1'];

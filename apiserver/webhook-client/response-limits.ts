@@ -1,7 +1,7 @@
 // Limits the size of webhook responses, because parsing JSON blocks the event loop. The limits grow
 // with the request, because a response may echo user data, and one large object could otherwise
 // block the conversion of a whole list.
-import { maxJsonDepth } from '../apimachinery/json/json.js';
+import { maxJsonDepth } from '../apimachinery/json/json.ts';
 
 const baseResponseBytes = 8 * 1024 * 1024;
 /** Go escapes `<` as `\u003c`, which is six bytes. */

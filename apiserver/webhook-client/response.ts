@@ -2,11 +2,11 @@
 // them.
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Readable } from 'node:stream';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { quote } from '../apimachinery/api-error.js';
-import { parseJson } from '../apimachinery/json/json.js';
-import { isJsonObject, jsonKind, stringOrEmpty, type Json } from '../apimachinery/kube-object.js';
-import { maxResponseDepth, checkResponseValues } from './response-limits.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { quote } from '../apimachinery/api-error.ts';
+import { parseJson } from '../apimachinery/json/json.ts';
+import { isJsonObject, jsonKind, stringOrEmpty, type Json } from '../apimachinery/kube-object.ts';
+import { maxResponseDepth, checkResponseValues } from './response-limits.ts';
 
 export interface WebhookResponse {
   readonly statusCode: number;

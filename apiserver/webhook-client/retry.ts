@@ -1,8 +1,8 @@
 // Calls a webhook that all requests depend on, retrying transient failures with exponential
 // backoff.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import type { Json } from '../apimachinery/kube-object.js';
-import type { WebhookClient, WebhookEndpoint } from './webhook-client.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
+import type { WebhookClient, WebhookEndpoint } from './webhook-client.ts';
 
 export type CallResult = 'success' | 'canceled' | 'timeout' | 'error';
 

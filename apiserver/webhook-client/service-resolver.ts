@@ -1,8 +1,8 @@
 // Resolves a webhook's clientConfig to an endpoint: its URL, a configured override for its Service,
 // or a ready endpoint of that Service. It never returns a simulated address.
 import { posix } from 'node:path';
-import { hostAndPort } from '../../runtime/net/host-and-port.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
+import { hostAndPort } from '../../runtime/net/host-and-port.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
 import {
   getObject,
   getObjects,
@@ -10,10 +10,10 @@ import {
   getOptionalInt,
   getString,
   getStrings,
-} from '../apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { WebhookCredentials } from './kubeconfig-endpoint.js';
-import type { WebhookEndpoint } from './webhook-client.js';
+} from '../apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.ts';
+import type { WebhookCredentials } from './kubeconfig-endpoint.ts';
+import type { WebhookEndpoint } from './webhook-client.ts';
 
 export interface SimulatedAddresses {
   /** Whether a simulated webhook is skipped. Otherwise the call fails. */

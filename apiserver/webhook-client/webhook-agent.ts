@@ -4,9 +4,9 @@ import { Agent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
 import type { ConnectionOptions } from 'node:tls';
-import { connectTlsTo } from '../../runtime/net/proxy.js';
-import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
-import { verifySan } from './verify-san.js';
+import { connectTlsTo } from '../../runtime/net/proxy.ts';
+import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.ts';
+import { verifySan } from './verify-san.ts';
 
 /** How the webhook and this server authenticate each other. */
 export interface WebhookTlsConfig {

@@ -6,18 +6,18 @@ import { request as httpsRequest } from 'node:https';
 import { pipeline, type Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { createGunzip } from 'node:zlib';
-import type { RequestHeaders } from '../kubeconfig/connection.js';
-import type { Json } from '../apimachinery/kube-object.js';
-import { markLargeValue } from '../apimachinery/json/large-value-marker.js';
-import { maxResponseBytes, checkResponseBytes } from './response-limits.js';
-import { Http2Fallback, type WebhookRequest } from './http2-fallback.js';
-import { ConcurrencyLimiter } from '../../runtime/concurrency/concurrency-limiter.js';
-import { queueFullError } from './queue-full.js';
-import { parseWebhookResponse, type WebhookResponse } from './response.js';
-import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
-import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
-import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
-import { chooseProxy } from '../../runtime/net/proxy.js';
+import type { RequestHeaders } from '../kubeconfig/connection.ts';
+import type { Json } from '../apimachinery/kube-object.ts';
+import { markLargeValue } from '../apimachinery/json/large-value-marker.ts';
+import { maxResponseBytes, checkResponseBytes } from './response-limits.ts';
+import { Http2Fallback, type WebhookRequest } from './http2-fallback.ts';
+import { ConcurrencyLimiter } from '../../runtime/concurrency/concurrency-limiter.ts';
+import { queueFullError } from './queue-full.ts';
+import { parseWebhookResponse, type WebhookResponse } from './response.ts';
+import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.ts';
+import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.ts';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.ts';
+import { chooseProxy } from '../../runtime/net/proxy.ts';
 
 export interface WebhookEndpoint extends WebhookTlsConfig {
   /** The URL for the request line and for error messages. */

@@ -1,5 +1,5 @@
 // Words connection errors as Go's HTTP client does, because users search for those messages.
-import { quote } from '../apimachinery/api-error.js';
+import { quote } from '../apimachinery/api-error.ts';
 
 export const maxHeaderBytes = 1024 * 1024;
 

@@ -1,13 +1,13 @@
 // Starts the temporary cluster in which `try` and `test-controller` run the user's manifests and
 // programs. It is an API server in this process, with simulated Nodes and a recorder of all
 // requests. The checkers reach the server only through this interface.
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { authenticatedGroup, mastersGroup } from '../../apiserver/apimachinery/user-info.js';
-import { configFromOptions, type FlagOptions } from '../../cluster/flags/library-options.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import { startServer, type RunningServer } from '../../cluster/server/server.js';
-import type { ServerDeps } from '../../cluster/server/server-context.js';
-import { ClusterRecorder } from './recorder.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { authenticatedGroup, mastersGroup } from '../../apiserver/apimachinery/user-info.ts';
+import { configFromOptions, type FlagOptions } from '../../cluster/flags/library-options.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import { startServer, type RunningServer } from '../../cluster/server/server.ts';
+import type { ServerDeps } from '../../cluster/server/server-context.ts';
+import { ClusterRecorder } from './recorder.ts';
 
 export interface CheckedCluster extends Pick<
   RunningServer,

@@ -1,8 +1,8 @@
 // Tells the collector of Secrets what a checker's cluster has stored.
-import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { KnownSecrets } from '../repository/secrets/known-secrets.js';
-import type { ClusterRecorder } from './recorder.js';
+import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { KnownSecrets } from '../repository/secrets/known-secrets.ts';
+import type { ClusterRecorder } from './recorder.ts';
 
 /** Adds every version of each Secret, and the names and ports that must stay readable. */
 export function addClusterSecrets(secrets: KnownSecrets, recorder: ClusterRecorder): void {

@@ -7,12 +7,12 @@ import {
   getString,
   getStringMap,
   isSet,
-} from '../../apiserver/apimachinery/field-accessors.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 
 /** An object that a controller creates from one of the user's objects, its input. */
 export interface CreatedObject {

@@ -3,22 +3,22 @@
 // size limit, and also sees the built-in controllers. It learns of objects from the responses to
 // writes, and knows that one is gone only after `refresh()`. Times are those of
 // `performance.now()`.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   apiVersionOf,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import type { KindRef, LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import type { Observed } from '../../apiserver/kinds/objects.js';
-import type { Resource, Verb } from '../../apiserver/kinds/resource.js';
-import type { RestReply, RestRequest } from '../../apiserver/rest/rest-request.js';
-import type { RunningServer } from '../../cluster/server/server.js';
-import { append } from '../../runtime/collections/collections.js';
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
-import { groupKindOf, type GroupKind } from '../group-kind.js';
-import { readSentFields } from './request-body.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import type { KindRef, LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { Observed } from '../../apiserver/kinds/objects.ts';
+import type { Resource, Verb } from '../../apiserver/kinds/resource.ts';
+import type { RestReply, RestRequest } from '../../apiserver/rest/rest-request.ts';
+import type { RunningServer } from '../../cluster/server/server.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
+import { groupKindOf, type GroupKind } from '../group-kind.ts';
+import { readSentFields } from './request-body.ts';
 
 export type RecordedObject = Observed & KubeObject & JsonObject;
 

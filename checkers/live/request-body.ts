@@ -1,16 +1,16 @@
 // Reads the fields that a write request has sent, without the defaults that the server adds. A
 // check can then see what the user's own manifest or patch said, for example to name the immutable
 // field that a rejected update has changed.
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { unescapeSegment } from '../../apiserver/patch/json-pointer.js';
-import type { RestRequest } from '../../apiserver/rest/rest-request.js';
-import { decodeBody, decodeValue } from '../../apiserver/schema/decode.js';
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { unescapeSegment } from '../../apiserver/patch/json-pointer.ts';
+import type { RestRequest } from '../../apiserver/rest/rest-request.ts';
+import { decodeBody, decodeValue } from '../../apiserver/schema/decode.ts';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
 
 /**
  * Returns the object or the merge patch of a request. For a JSON patch, it returns one partial object

@@ -2,14 +2,14 @@
 // Certificate, and expects the user's cluster to have them. The test cluster would reject those
 // objects. This file finds such kinds, and makes up a "stand-in" CRD for each, which accepts any
 // object, so that a check can go on.
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.js';
-import { isCrd } from '../../client/apply/apply-order.js';
-import { adviseOnRemovedKind } from '../../client/diagnostics/removed-kinds.js';
-import { closestTo } from '../../runtime/text/suggest.js';
-import { groupKindOf, type GroupKind } from '../group-kind.js';
-import { knownProjects } from './known-projects.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.ts';
+import { isCrd } from '../../client/apply/apply-order.ts';
+import { adviseOnRemovedKind } from '../../client/diagnostics/removed-kinds.ts';
+import { closestTo } from '../../runtime/text/suggest.ts';
+import { groupKindOf, type GroupKind } from '../group-kind.ts';
+import { knownProjects } from './known-projects.ts';
 
 export interface UnknownKind extends GroupKind {
   readonly versions: readonly string[];

@@ -1,15 +1,15 @@
 // The stage that performs the planned runs. `Confirmation` asks for attempts at each until its
 // result is certain, the pool gives each attempt a new cluster, and `Results` collects what they show.
-import type { Expectation } from './compare/expectation.js';
-import type { PlannedRun } from './faults/fault.js';
-import { interleave } from './faults/plan.js';
-import { InconclusiveError } from './model/errors.js';
-import type { Run } from './run/run.js';
-import type { SweepContext } from './sweep-context.js';
-import { Attempt, type AttemptResult } from './verdict/attempt.js';
-import { Confirmation, resultIfOmitted, type RunResult } from './verdict/confirmation.js';
-import { recheck, type Suspicion } from './verdict/deviation.js';
-import type { AttemptRequest, PerformAttempt } from './verdict/repeats.js';
+import type { Expectation } from './compare/expectation.ts';
+import type { PlannedRun } from './faults/fault.ts';
+import { interleave } from './faults/plan.ts';
+import { InconclusiveError } from './model/errors.ts';
+import type { Run } from './run/run.ts';
+import type { SweepContext } from './sweep-context.ts';
+import { Attempt, type AttemptResult } from './verdict/attempt.ts';
+import { Confirmation, resultIfOmitted, type RunResult } from './verdict/confirmation.ts';
+import { recheck, type Suspicion } from './verdict/deviation.ts';
+import type { AttemptRequest, PerformAttempt } from './verdict/repeats.ts';
 
 const noFaultApplies = 'no selected fault applies to this controller';
 

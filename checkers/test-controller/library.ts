@@ -1,13 +1,13 @@
 // Implements `testController()`, the library's form of `frontdesk test-controller`. It validates
 // the options, performs the sweep, and turns each error into a ClusterError.
-import { asClusterError, ClusterError } from '../../cluster/cluster-error.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { formatOptionValue } from '../../runtime/options/option-validation.js';
-import { resolveOptions } from './input/options.js';
-import { OptionError } from './model/errors.js';
-import type { TestControllerOptions, TestControllerReport } from './model/types.js';
-import { toArguments } from './report/replay-command.js';
-import { performSweep } from './sweep.js';
+import { asClusterError, ClusterError } from '../../cluster/cluster-error.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { formatOptionValue } from '../../runtime/options/option-validation.ts';
+import { resolveOptions } from './input/options.ts';
+import { OptionError } from './model/errors.ts';
+import type { TestControllerOptions, TestControllerReport } from './model/types.ts';
+import { toArguments } from './report/replay-command.ts';
+import { performSweep } from './sweep.ts';
 
 export async function testController(
   options: TestControllerOptions,

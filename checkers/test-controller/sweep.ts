@@ -1,21 +1,21 @@
 // The entry point of test-controller, for the command and the library. README.md defines the terms.
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import { adviseOnStuckObject } from './clean-runs/stuck-finalizers.js';
-import type { Expectation } from './compare/expectation.js';
-import { performFaultRuns } from './fault-runs.js';
-import type { PlannedRun } from './faults/fault.js';
-import { planRuns } from './faults/plan.js';
-import { reduceToQuickPlan } from './faults/quick.js';
-import { selectRuns } from './faults/selection.js';
-import { readInputs } from './input/read-inputs.js';
-import { DiagnosisError, diagnosisOf } from './model/errors.js';
-import type { SweepDiagnosis, TestControllerReport } from './model/types.js';
-import { redactReport } from './report/redact.js';
-import type { Invocation } from './report/replay-command.js';
-import { assembleReport } from './report/sweep-report.js';
-import { cleanRunId } from './run/settings.js';
-import { seconds } from './run/stopwatch.js';
-import { BudgetError, SweepContext, type SweepHooks } from './sweep-context.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import { adviseOnStuckObject } from './clean-runs/stuck-finalizers.ts';
+import type { Expectation } from './compare/expectation.ts';
+import { performFaultRuns } from './fault-runs.ts';
+import type { PlannedRun } from './faults/fault.ts';
+import { planRuns } from './faults/plan.ts';
+import { reduceToQuickPlan } from './faults/quick.ts';
+import { selectRuns } from './faults/selection.ts';
+import { readInputs } from './input/read-inputs.ts';
+import { DiagnosisError, diagnosisOf } from './model/errors.ts';
+import type { SweepDiagnosis, TestControllerReport } from './model/types.ts';
+import { redactReport } from './report/redact.ts';
+import type { Invocation } from './report/replay-command.ts';
+import { assembleReport } from './report/sweep-report.ts';
+import { cleanRunId } from './run/settings.ts';
+import { seconds } from './run/stopwatch.ts';
+import { BudgetError, SweepContext, type SweepHooks } from './sweep-context.ts';
 
 /**
  * @param invocation The options, and the arguments from which a finding's replay command is built.

@@ -3,20 +3,20 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { asClusterError } from '../../cluster/cluster-error.js';
-import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
-import { confineInputs } from './input/confinement.js';
-import { requireOldVersion, resolveOptions, type TrySettings } from './input/options.js';
-import { listUnusedSources } from '../repository/flux/flux-sources.js';
-import { loadPlan } from './installers/plan.js';
-import { runPhases } from './phases/run-phases.js';
-import { selectReleases } from './phases/select-releases.js';
-import { withTrial } from './phases/with-trial.js';
-import { buildReport } from './report/build-report.js';
-import { withSideInstallations } from './side-installations/side-installations.js';
-import type { Trial } from './trial/trial.js';
-import type { TryVerdict } from './trial/verdict.js';
-import type { TryOptions, TryReport } from './types.js';
+import { asClusterError } from '../../cluster/cluster-error.ts';
+import { hideSecretsInError } from '../repository/secrets/hide-secrets.ts';
+import { confineInputs } from './input/confinement.ts';
+import { requireOldVersion, resolveOptions, type TrySettings } from './input/options.ts';
+import { listUnusedSources } from '../repository/flux/flux-sources.ts';
+import { loadPlan } from './installers/plan.ts';
+import { runPhases } from './phases/run-phases.ts';
+import { selectReleases } from './phases/select-releases.ts';
+import { withTrial } from './phases/with-trial.ts';
+import { buildReport } from './report/build-report.ts';
+import { withSideInstallations } from './side-installations/side-installations.ts';
+import type { Trial } from './trial/trial.ts';
+import type { TryVerdict } from './trial/verdict.ts';
+import type { TryOptions, TryReport } from './types.ts';
 
 /** Lets the command line, or the runner of several projects, extend a run. */
 export interface TryHooks {

@@ -1,8 +1,8 @@
 // The options and the report of `tryInstall`. These types are public, and the report is also the
 // shape of the JSON output.
-import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
-import type { CheckerReport, FailOptions, Note, ObjectName, Source } from '../report.js';
-import type { RuleName } from './rule-names.js';
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.ts';
+import type { CheckerReport, FailOptions, Note, ObjectName, Source } from '../report.ts';
+import type { RuleName } from './rule-names.ts';
 
 export type TryPhase = 'install' | 'upgrade' | 'restart' | 'drain' | 'rollback' | 'uninstall';
 

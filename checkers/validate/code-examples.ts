@@ -4,7 +4,7 @@
 //
 // Each file of an example is written as a diff. The constants at the top hold lines that several
 // examples share. Those lines start with a space, which marks them as unchanged.
-import type { DiagnosticCode } from '../../client/diagnostics/codes.js';
+import type { DiagnosticCode } from '../../client/diagnostics/codes.ts';
 
 export interface CodeExample {
   /**

@@ -15,16 +15,16 @@ import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { hiddenValue } from '../../client/diagnostics/locator.js';
-import { uniqueBy } from '../../runtime/collections/collections.js';
-import { RenderCache, type BuildCache } from '../repository/model/render-cache.js';
-import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
-import { KnownSecrets } from '../repository/secrets/known-secrets.js';
-import type { Deployed } from './deployed/deployed.js';
-import { findUnmatchedEdits } from './effects/unmatched-edits.js';
-import { hasWholeObjects, type FileRoles } from './file-roles.js';
-import { createDiskHost, type Host } from './host.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { hiddenValue } from '../../client/diagnostics/locator.ts';
+import { uniqueBy } from '../../runtime/collections/collections.ts';
+import { RenderCache, type BuildCache } from '../repository/model/render-cache.ts';
+import { hideSecretsInError } from '../repository/secrets/hide-secrets.ts';
+import { KnownSecrets } from '../repository/secrets/known-secrets.ts';
+import type { Deployed } from './deployed/deployed.ts';
+import { findUnmatchedEdits } from './effects/unmatched-edits.ts';
+import { hasWholeObjects, type FileRoles } from './file-roles.ts';
+import { createDiskHost, type Host } from './host.ts';
 import {
   fileInput,
   skippedInput,
@@ -32,26 +32,26 @@ import {
   stdinName,
   unrenderedDeliveryReason,
   type Input,
-} from './input.js';
+} from './input.ts';
 import {
   createCompletingDeliveryFinder,
   findDeliveryEdits,
   listDeliveredNames,
   toFileOptions,
-} from './kustomize/delivery-edits.js';
+} from './kustomize/delivery-edits.ts';
 import {
   selectRequestedTree,
   selectTrees,
   type SelectedTree,
   type Selection,
-} from './kustomize/select-trees.js';
-import { toCandidate } from './kustomize/target.js';
-import { TreeInputs } from './kustomize/tree-inputs.js';
-import { findOutcomes, type RunContext } from './kustomize/tree-outcome.js';
-import type { MissingRenderer } from './missing-programs.js';
-import { usesRemoteCharts, type Run } from './prepare-run.js';
-import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.js';
-import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
+} from './kustomize/select-trees.ts';
+import { toCandidate } from './kustomize/target.ts';
+import { TreeInputs } from './kustomize/tree-inputs.ts';
+import { findOutcomes, type RunContext } from './kustomize/tree-outcome.ts';
+import type { MissingRenderer } from './missing-programs.ts';
+import { usesRemoteCharts, type Run } from './prepare-run.ts';
+import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.ts';
+import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.ts';
 
 export interface Inputs {
   /** All inputs, in the order in which they are checked. */
@@ -142,7 +142,7 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
   try {
     const toRender = isWithoutPrograms ? [] : repositories.filter((it) => needsRendering(it, run));
     for (const repository of toRender) {
-      const { renderDeployed } = await import('./deployed/render-deployed.js');
+      const { renderDeployed } = await import('./deployed/render-deployed.ts');
       deployed.push(await renderDeployed(repository, context));
     }
     const found = { searches, repositories, deployed };

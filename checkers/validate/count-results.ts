@@ -6,13 +6,13 @@
 //   object is then no longer invalid. `applyDecisions` corrects each result.
 // - One object may have several inputs, such as one for each overlay that builds it. `countResults`
 //   counts that object once.
-import type { FileResult } from '../../client/diagnostics/file-result.js';
-import { isError } from '../../client/diagnostics/problem.js';
-import type { Inputs } from './collect-inputs.js';
-import type { Decisions } from './findings/filters.js';
-import type { RunFacts } from './findings/run-facts.js';
-import type { Input, Results } from './input.js';
-import type { Diagnostic, ValidateCounts } from './types.js';
+import type { FileResult } from '../../client/diagnostics/file-result.ts';
+import { isError } from '../../client/diagnostics/problem.ts';
+import type { Inputs } from './collect-inputs.ts';
+import type { Decisions } from './findings/filters.ts';
+import type { RunFacts } from './findings/run-facts.ts';
+import type { Input, Results } from './input.ts';
+import type { Diagnostic, ValidateCounts } from './types.ts';
 
 export const hasObjects = (result: FileResult | undefined): boolean =>
   result !== undefined && result.objects + result.skippedObjects > 0;

@@ -5,30 +5,30 @@
 //    because of --ignore or the baseline (the file of accepted findings).
 // 3. Show each reported mistake once, count the objects, and list what was not checked.
 // 4. Hide the values of Secrets.
-import { uniqueBy } from '../../runtime/collections/collections.js';
-import { causesFailure } from '../report.js';
-import { isInside } from '../repository/files/root.js';
-import { hideSecrets } from '../repository/secrets/hide-secrets.js';
-import type { BaselineUpdate } from './baseline/baseline-file.js';
-import { BaselineRun } from './baseline/baseline-run.js';
-import type { TentativeMatch, Evidence } from './baseline/evidence.js';
-import type { Inputs } from './collect-inputs.js';
-import { applyDecisions, countResults } from './count-results.js';
-import { applyFilters, isExplained, type Decisions } from './findings/filters.js';
-import { listDiagnostics, listFindings, withAdvice, type Finding } from './findings/finding.js';
-import { RunFacts } from './findings/run-facts.js';
-import type { IgnorePattern } from './ignore.js';
-import { qualifiedKindOf, type Results } from './input.js';
-import type { LoadProblems } from './load-schemas.js';
-import { describeMissingPrograms } from './missing-programs.js';
-import type { Run } from './prepare-run.js';
-import { realPathOf } from './survey.js';
-import type { Diagnostic, NotRenderedSource, ValidateReport } from './types.js';
+import { uniqueBy } from '../../runtime/collections/collections.ts';
+import { causesFailure } from '../report.ts';
+import { isInside } from '../repository/files/root.ts';
+import { hideSecrets } from '../repository/secrets/hide-secrets.ts';
+import type { BaselineUpdate } from './baseline/baseline-file.ts';
+import { BaselineRun } from './baseline/baseline-run.ts';
+import type { TentativeMatch, Evidence } from './baseline/evidence.ts';
+import type { Inputs } from './collect-inputs.ts';
+import { applyDecisions, countResults } from './count-results.ts';
+import { applyFilters, isExplained, type Decisions } from './findings/filters.ts';
+import { listDiagnostics, listFindings, withAdvice, type Finding } from './findings/finding.ts';
+import { RunFacts } from './findings/run-facts.ts';
+import type { IgnorePattern } from './ignore.ts';
+import { qualifiedKindOf, type Results } from './input.ts';
+import type { LoadProblems } from './load-schemas.ts';
+import { describeMissingPrograms } from './missing-programs.ts';
+import type { Run } from './prepare-run.ts';
+import { realPathOf } from './survey.ts';
+import type { Diagnostic, NotRenderedSource, ValidateReport } from './types.ts';
 import {
   describeUncheckedPaths,
   listPartlyCheckedFiles,
   withNotBuiltFindings,
-} from './unchecked-parts.js';
+} from './unchecked-parts.ts';
 
 /** The result of each input, and the problems that occurred while checking or loading schemas. */
 export interface Checked extends LoadProblems {

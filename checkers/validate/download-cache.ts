@@ -7,10 +7,10 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdir, readFile, rename, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { systemClock } from '../../runtime/time/clock.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { HttpStatusError } from '../../runtime/net/download.js';
-import { userCacheDir } from '../../runtime/files/user-cache-dir.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { HttpStatusError } from '../../runtime/net/download.ts';
+import { userCacheDir } from '../../runtime/files/user-cache-dir.ts';
 
 const maxAgeMs = 24 * 3600_000;
 /** A 404 expires sooner, so that a schema that has just been published is soon found. */

@@ -3,11 +3,11 @@
 // template, and checking it as a manifest would report syntax errors.
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { getOrCompute } from '../../runtime/collections/collections.js';
-import { fallBackOnError } from '../fall-back-on-error.js';
-import { isInside } from '../repository/files/root.js';
-import { readText } from '../repository/files/source-files.js';
-import { mentionsFile } from '../repository/helm/chart-file.js';
+import { getOrCompute } from '../../runtime/collections/collections.ts';
+import { fallBackOnError } from '../fall-back-on-error.ts';
+import { isInside } from '../repository/files/root.ts';
+import { readText } from '../repository/files/source-files.ts';
+import { mentionsFile } from '../repository/helm/chart-file.ts';
 
 export type FileRole =
   /** The default: the file may have complete Kubernetes objects. */

@@ -3,13 +3,13 @@
 // not named. Loading every CRD of a large repository takes seconds, so a scan of the text first
 // picks the files that may define an API group in use.
 import { resolve } from 'node:path';
-import { checkFile } from '../../client/diagnostics/check-file.js';
-import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
-import { findFiles, type ExcludeMatcher } from '../repository/files/find-files.js';
-import { readText } from '../repository/files/source-files.js';
-import { pathNameOf } from '../repository/files/working-directory.js';
-import { FileRoles, hasWholeObjects } from './file-roles.js';
-import type { Host } from './host.js';
+import { checkFile } from '../../client/diagnostics/check-file.ts';
+import type { KindCatalog } from '../../client/diagnostics/kind-catalog.ts';
+import { findFiles, type ExcludeMatcher } from '../repository/files/find-files.ts';
+import { readText } from '../repository/files/source-files.ts';
+import { pathNameOf } from '../repository/files/working-directory.ts';
+import { FileRoles, hasWholeObjects } from './file-roles.ts';
+import type { Host } from './host.ts';
 
 export const mentionsCrd = (text: string): boolean => text.includes('CustomResourceDefinition');
 

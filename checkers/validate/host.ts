@@ -1,10 +1,10 @@
 // A `Host` gives a run its view of the repository's files. The command reads them from the disk. An
 // editor (workspace/) overlays its unsaved text, and reuses the host for many checks.
-import type { GitOpsFiles } from '../repository/clusters/gitops-files.js';
-import type { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
-import type { Repository } from '../repository/files/root.js';
-import { SourceFiles } from '../repository/files/source-files.js';
-import { FileRoles } from './file-roles.js';
+import type { GitOpsFiles } from '../repository/clusters/gitops-files.ts';
+import type { KustomizationIndex } from '../repository/kustomize/kustomization-index.ts';
+import type { Repository } from '../repository/files/root.ts';
+import { SourceFiles } from '../repository/files/source-files.ts';
+import { FileRoles } from './file-roles.ts';
 
 /** The contents of a repository, as survey.ts finds them. An editor keeps them between checks. */
 export interface Survey {

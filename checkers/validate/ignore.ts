@@ -9,21 +9,21 @@
 //
 // Instead of a code, a pattern may start with a rule of the command `try`, such as
 // `image-not-matched`. One list of patterns thus serves both commands.
-import { diagnosticCodes } from '../../client/diagnostics/codes.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
+import { diagnosticCodes } from '../../client/diagnostics/codes.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
 import {
   compileWildcards,
   isObjectPath,
   pathsOf,
   splitIgnorePattern,
   withDirectories,
-} from '../ignore-pattern.js';
-import { isInside, portablePath } from '../repository/files/root.js';
-import { isKustomizationFile } from '../repository/kustomize/program.js';
-import { sharedMistakes, type SharedRuleName } from '../shared-mistakes.js';
-import { isDeliveryKind } from './deployed/misspellings.js';
-import type { Finding } from './findings/finding.js';
-import type { Diagnostic } from './types.js';
+} from '../ignore-pattern.ts';
+import { isInside, portablePath } from '../repository/files/root.ts';
+import { isKustomizationFile } from '../repository/kustomize/program.ts';
+import { sharedMistakes, type SharedRuleName } from '../shared-mistakes.ts';
+import { isDeliveryKind } from './deployed/misspellings.ts';
+import type { Finding } from './findings/finding.ts';
+import type { Diagnostic } from './types.ts';
 
 export interface IgnoreContext {
   /** The directory to which the path of a pattern is relative. */

@@ -10,19 +10,19 @@ import {
   decodeText,
   findEncodingError,
   hasUtf8Bom,
-} from '../../apiserver/apimachinery/text-encoding.js';
-import { checkFile, type FileOptions } from '../../client/diagnostics/check-file.js';
-import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
-import { emptyResult, type FileResult } from '../../client/diagnostics/file-result.js';
-import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
-import { isError } from '../../client/diagnostics/problem.js';
+} from '../../apiserver/apimachinery/text-encoding.ts';
+import { checkFile, type FileOptions } from '../../client/diagnostics/check-file.ts';
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.ts';
+import { emptyResult, type FileResult } from '../../client/diagnostics/file-result.ts';
+import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.ts';
+import { isError } from '../../client/diagnostics/problem.ts';
 import {
   InputTooLargeError,
   maxInputBytes,
   readInputFile,
   readInputStream,
-} from '../../runtime/files/read-input.js';
-import type { Fact, FoundDiagnostic, WithFacts } from './findings/facts.js';
+} from '../../runtime/files/read-input.ts';
+import type { Fact, FoundDiagnostic, WithFacts } from './findings/facts.ts';
 
 export const stdinName = '<stdin>';
 

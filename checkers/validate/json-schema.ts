@@ -9,12 +9,12 @@
 //   exclusiveMinimum: 0                     minimum: 0, exclusiveMinimum: true
 //   type: [string, integer]                 x-kubernetes-int-or-string: true
 //   no `additionalProperties: false`        x-kubernetes-preserve-unknown-fields: true
-import { getObjects, valueAt } from '../../apiserver/apimachinery/field-accessors.js';
+import { getObjects, valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 
 const preserveUnknownFields = 'x-kubernetes-preserve-unknown-fields';
 const intOrString = 'x-kubernetes-int-or-string';

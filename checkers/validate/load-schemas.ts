@@ -7,41 +7,41 @@
 //    leads to the next location. Any other failure is an error of the run.
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { parseJson } from '../../apiserver/apimachinery/json/json.js';
+import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { parseJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   parseApiVersion,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 import {
   decodeText,
   readDocuments,
   toManifests,
-} from '../../apiserver/apimachinery/manifest-reader.js';
-import { checkObject } from '../../client/diagnostics/check-object.js';
-import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
-import { resemblesManifest } from '../../client/diagnostics/type-fields.js';
-import { isTypoOf } from '../../client/diagnostics/unknown-kind.js';
-import { Subject } from '../../client/diagnostics/wording.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { download, isHttpUrl } from '../../runtime/net/download.js';
-import { hideUrlSecrets } from '../../runtime/text/sanitize.js';
-import { readInputFile } from '../../runtime/files/read-input.js';
-import { splitPathPattern } from '../repository/files/path-pattern.js';
-import { leadsOut } from '../repository/files/root.js';
+} from '../../apiserver/apimachinery/manifest-reader.ts';
+import { checkObject } from '../../client/diagnostics/check-object.ts';
+import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.ts';
+import { resemblesManifest } from '../../client/diagnostics/type-fields.ts';
+import { isTypoOf } from '../../client/diagnostics/unknown-kind.ts';
+import { Subject } from '../../client/diagnostics/wording.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { download, isHttpUrl } from '../../runtime/net/download.ts';
+import { hideUrlSecrets } from '../../runtime/text/sanitize.ts';
+import { readInputFile } from '../../runtime/files/read-input.ts';
+import { splitPathPattern } from '../repository/files/path-pattern.ts';
+import { leadsOut } from '../repository/files/root.ts';
 import {
   DownloadCache,
   DownloadPendingError,
   WrongContentError,
   type Download,
-} from './download-cache.js';
-import { findManifests } from './collect-inputs.js';
-import { toStructuralSchema } from './json-schema.js';
-import { expandSchemaLocation } from './schema-location.js';
-import type { CombinedOptions } from './settings.js';
+} from './download-cache.ts';
+import { findManifests } from './collect-inputs.ts';
+import { toStructuralSchema } from './json-schema.ts';
+import { expandSchemaLocation } from './schema-location.ts';
+import type { CombinedOptions } from './settings.ts';
 
 export interface SchemaSources {
   readonly crds: readonly string[];

@@ -1,6 +1,6 @@
 // Turns the programs that a run needed and could not start into errors of the run. A chart that is
 // skipped for lack of Helm may have any mistake, so the run must not pass.
-import type { Renderer } from '../repository/model/not-rendered.js';
+import type { Renderer } from '../repository/model/not-rendered.ts';
 
 export interface MissingRenderer {
   readonly program: Renderer;

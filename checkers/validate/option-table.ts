@@ -1,22 +1,22 @@
 // The options of `validate`. Each row defines a library option and its flag, such as `eachValues`
 // and `--each-values`: `type` is what the library accepts, `flag` has the help text, and `parse` or
 // `parseEach` checks and converts each value. ../option-table.ts describes the format in full.
-import { parseRelease } from '../../apiserver/releases/release.js';
-import { featureGates } from '../../cluster/flags/feature-gates.js';
-import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
-import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.js';
+import { parseRelease } from '../../apiserver/releases/release.ts';
+import { featureGates } from '../../cluster/flags/feature-gates.ts';
+import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { nonEmpty } from '../../cluster/flags/parser/value-parsers.ts';
+import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.ts';
 import {
   aSignal,
   aString,
   oneOfTypes,
   stringOrStrings,
-} from '../../runtime/options/option-validation.js';
-import { separateValues, type Option, type OptionTable } from '../option-table.js';
-import { downloadOptionTable } from '../repository/downloads/download-options.js';
-import { parseIgnorePattern } from './ignore.js';
-import { parseSchemaLocation } from './schema-location.js';
-import type { ValidateOptions } from './types.js';
+} from '../../runtime/options/option-validation.ts';
+import { separateValues, type Option, type OptionTable } from '../option-table.ts';
+import { downloadOptionTable } from '../repository/downloads/download-options.ts';
+import { parseIgnorePattern } from './ignore.ts';
+import { parseSchemaLocation } from './schema-location.ts';
+import type { ValidateOptions } from './types.ts';
 
 /** @param valueName The word for the flag's value in the help, such as `GLOB`. */
 const repeatable = (valueName: string, help: string): Required<Pick<Option, 'type' | 'flag'>> => ({

@@ -1,20 +1,20 @@
 // Turns the options of `validate` into a `Run`, which all later steps share. It has the parsed
 // options, the catalog of the kinds that the chosen Kubernetes version serves, and the compiled
 // patterns of --exclude and --preprocessed.
-import type { DocumentCache } from '../../client/diagnostics/document-cache.js';
-import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
-import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
-import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.js';
-import { requireSourceDirectories } from '../repository/downloads/download-options.js';
+import type { DocumentCache } from '../../client/diagnostics/document-cache.ts';
+import { KindCatalog } from '../../client/diagnostics/kind-catalog.ts';
+import { releaseWithGates } from '../../cluster/flags/feature-gates.ts';
+import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.ts';
+import { requireSourceDirectories } from '../repository/downloads/download-options.ts';
 import {
   compileExclude,
   dropPatternsOf,
   type ExcludeMatcher,
-} from '../repository/files/find-files.js';
-import { isInside } from '../repository/files/root.js';
-import type { Baseline } from './baseline/baseline-file.js';
-import { validateOptionTable } from './option-table.js';
-import type { CombinedOptions } from './settings.js';
+} from '../repository/files/find-files.ts';
+import { isInside } from '../repository/files/root.ts';
+import type { Baseline } from './baseline/baseline-file.ts';
+import { validateOptionTable } from './option-table.ts';
+import type { CombinedOptions } from './settings.ts';
 
 type Settings = ParsedOptions<typeof validateOptionTable>;
 

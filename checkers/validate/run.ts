@@ -11,17 +11,17 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import type { FileResult } from '../../client/diagnostics/file-result.js';
-import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { parseOptions, type OptionNamer } from '../option-table.js';
-import { expandPathPattern } from '../repository/files/path-pattern.js';
-import { isInside, resolveLinks } from '../repository/files/root.js';
-import { maxParallelRenderers } from '../repository/programs/run-renderer.js';
-import { hideSecretsInError } from '../repository/secrets/hide-secrets.js';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import type { FileResult } from '../../client/diagnostics/file-result.ts';
+import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { parseOptions, type OptionNamer } from '../option-table.ts';
+import { expandPathPattern } from '../repository/files/path-pattern.ts';
+import { isInside, resolveLinks } from '../repository/files/root.ts';
+import { maxParallelRenderers } from '../repository/programs/run-renderer.ts';
+import { hideSecretsInError } from '../repository/secrets/hide-secrets.ts';
 import {
   applyUpdates,
   createBaseline,
@@ -29,22 +29,22 @@ import {
   locateBaseline,
   readBaseline,
   writeBaselines,
-} from './baseline/baseline-file.js';
-import { gatherEvidence, type FileChecker } from './baseline/evidence.js';
-import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.js';
-import { createReport, type Checked, type RunResult } from './create-report.js';
-import { findMisspellings } from './deployed/misspellings.js';
-import { mayBeFilledIn, withPlaceholderFact } from './findings/placeholders.js';
-import { FolderCrds } from './folder-crds.js';
-import { createDiskHost } from './host.js';
-import { qualifiedKindOf, type Input, type Results, type RunOptions } from './input.js';
-import type { LoadProblems, SchemaSources } from './load-schemas.js';
-import { validateOptionTable } from './option-table.js';
-import { prepareRun, type Run } from './prepare-run.js';
-import { countExcludedFiles, searchPaths, type PathSearch } from './search-paths.js';
-import { mergeReports, planBySettings } from './settings-parts.js';
-import { applySettings, applySettingsOf, findFirstDirectory } from './settings.js';
-import type { Diagnostic, ValidateOptions, ValidateReport } from './types.js';
+} from './baseline/baseline-file.ts';
+import { gatherEvidence, type FileChecker } from './baseline/evidence.ts';
+import { collectInputs, type InputOptions, type Inputs } from './collect-inputs.ts';
+import { createReport, type Checked, type RunResult } from './create-report.ts';
+import { findMisspellings } from './deployed/misspellings.ts';
+import { mayBeFilledIn, withPlaceholderFact } from './findings/placeholders.ts';
+import { FolderCrds } from './folder-crds.ts';
+import { createDiskHost } from './host.ts';
+import { qualifiedKindOf, type Input, type Results, type RunOptions } from './input.ts';
+import type { LoadProblems, SchemaSources } from './load-schemas.ts';
+import { validateOptionTable } from './option-table.ts';
+import { prepareRun, type Run } from './prepare-run.ts';
+import { countExcludedFiles, searchPaths, type PathSearch } from './search-paths.ts';
+import { mergeReports, planBySettings } from './settings-parts.ts';
+import { applySettings, applySettingsOf, findFirstDirectory } from './settings.ts';
+import type { Diagnostic, ValidateOptions, ValidateReport } from './types.ts';
 
 /** The event loop runs after this many inputs, so that a signal can abort the check. */
 const inputsPerYield = 200;
@@ -230,7 +230,7 @@ export async function loadNamedSchemas(
   limits: Pick<SchemaSources, 'signal' | 'mayRunGit' | 'download'>,
 ): Promise<LoadProblems> {
   if (crds.length + schemaLocation.length === 0) return { errors: [], warnings: [] };
-  const { loadSchemas } = await import('./load-schemas.js');
+  const { loadSchemas } = await import('./load-schemas.ts');
   return loadSchemas(catalog, unknown, {
     crds,
     schemaLocation,

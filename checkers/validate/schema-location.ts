@@ -6,8 +6,8 @@
 //   → schemas/{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json, among others
 //   → schemas/cert-manager.io/certificate_v1.json
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import type { GroupVersionKind } from '../../apiserver/apimachinery/kube-object.js';
-import { splitPathPattern } from '../repository/files/path-pattern.js';
+import type { GroupVersionKind } from '../../apiserver/apimachinery/kube-object.ts';
+import { splitPathPattern } from '../repository/files/path-pattern.ts';
 
 /** Matches `{{ .Group }}`, and captures `Group`. */
 const variable = /\{\{\s*\.(\w+)\s*\}\}/g;

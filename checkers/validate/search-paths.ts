@@ -3,9 +3,9 @@
 // empty.
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { findFiles, type ExcludeMatcher, type FoundFiles } from '../repository/files/find-files.js';
-import { createDiskHost, type Host } from './host.js';
-import type { Run } from './prepare-run.js';
+import { findFiles, type ExcludeMatcher, type FoundFiles } from '../repository/files/find-files.ts';
+import { createDiskHost, type Host } from './host.ts';
+import type { Run } from './prepare-run.ts';
 
 export interface PathSearch extends FoundFiles {
   /** The path as the user has written it. */

@@ -3,17 +3,17 @@
 // itself. For example, `validate shop/a.yaml wiki/b.yaml` may become two parts. A file's verdict
 // then does not depend on which other files are named with it.
 import { basename, dirname, resolve } from 'node:path';
-import { getOrCompute, uniqueBy } from '../../runtime/collections/collections.js';
-import { isKustomizationFile } from '../repository/kustomize/program.js';
-import { findRepositoryRoot } from '../repository/files/root.js';
-import { settingsFileName } from '../repository/files/settings-file.js';
-import { readText } from '../repository/files/source-files.js';
-import type { RunResult } from './create-report.js';
-import { describeOutsideLinks, type PathSearch } from './search-paths.js';
-import { findNearestFile, findSettingsFile, hasSection } from './settings.js';
-import { realPathOf } from './survey.js';
-import type { ValidateCounts, ValidateReport, Diagnostic } from './types.js';
-import { describeEmpty } from './unchecked-parts.js';
+import { getOrCompute, uniqueBy } from '../../runtime/collections/collections.ts';
+import { isKustomizationFile } from '../repository/kustomize/program.ts';
+import { findRepositoryRoot } from '../repository/files/root.ts';
+import { settingsFileName } from '../repository/files/settings-file.ts';
+import { readText } from '../repository/files/source-files.ts';
+import type { RunResult } from './create-report.ts';
+import { describeOutsideLinks, type PathSearch } from './search-paths.ts';
+import { findNearestFile, findSettingsFile, hasSection } from './settings.ts';
+import { realPathOf } from './survey.ts';
+import type { ValidateCounts, ValidateReport, Diagnostic } from './types.ts';
+import { describeEmpty } from './unchecked-parts.ts';
 
 export interface SettingsPart {
   readonly settingsFile: string | undefined;

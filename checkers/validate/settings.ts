@@ -9,16 +9,16 @@
 // file. They must stay inside the repository, because a pull request can change them.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { findMisspelled } from '../../client/diagnostics/wording.js';
-import { fallBackOnError } from '../fall-back-on-error.js';
-import type { Option } from '../option-table.js';
-import { downloadOptionTable } from '../repository/downloads/download-options.js';
-import { findRepositoryRoot, isInside, leadsOut } from '../repository/files/root.js';
-import { SettingsFile, settingsFileName } from '../repository/files/settings-file.js';
-import { readText } from '../repository/files/source-files.js';
-import { pathNameOf, workingDirectory } from '../repository/files/working-directory.js';
-import { validateOptionTable } from './option-table.js';
-import type { ValidateOptions } from './types.js';
+import { findMisspelled } from '../../client/diagnostics/wording.ts';
+import { fallBackOnError } from '../fall-back-on-error.ts';
+import type { Option } from '../option-table.ts';
+import { downloadOptionTable } from '../repository/downloads/download-options.ts';
+import { findRepositoryRoot, isInside, leadsOut } from '../repository/files/root.ts';
+import { SettingsFile, settingsFileName } from '../repository/files/settings-file.ts';
+import { readText } from '../repository/files/source-files.ts';
+import { pathNameOf, workingDirectory } from '../repository/files/working-directory.ts';
+import { validateOptionTable } from './option-table.ts';
+import type { ValidateOptions } from './types.ts';
 
 const baselineOptions = ['writeBaseline', 'pruneBaseline', 'noBaseline'] as const;
 

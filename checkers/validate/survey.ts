@@ -4,19 +4,19 @@
 // exception, in which it covers only the selected files.
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { listYamlFiles } from '../repository/files/find-files.js';
-import { GitOpsFiles } from '../repository/clusters/gitops-files.js';
-import { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
-import { findKustomizationFile, isKustomizationFile } from '../repository/kustomize/program.js';
+import { listYamlFiles } from '../repository/files/find-files.ts';
+import { GitOpsFiles } from '../repository/clusters/gitops-files.ts';
+import { KustomizationIndex } from '../repository/kustomize/kustomization-index.ts';
+import { findKustomizationFile, isKustomizationFile } from '../repository/kustomize/program.ts';
 import {
   findRepositoryRoot,
   isInside,
   resolveLinks,
   type Repository,
-} from '../repository/files/root.js';
-import { pathNameOf, workingDirectory } from '../repository/files/working-directory.js';
-import { listChartsAround } from './file-roles.js';
-import type { Host, Survey } from './host.js';
+} from '../repository/files/root.ts';
+import { pathNameOf, workingDirectory } from '../repository/files/working-directory.ts';
+import { listChartsAround } from './file-roles.ts';
+import type { Host, Survey } from './host.ts';
 
 /** The files found for one named path. */
 export interface Search {

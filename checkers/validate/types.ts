@@ -5,7 +5,7 @@
 // - A delivery is a Flux or Argo CD object that applies manifests or installs a chart.
 // - A case is one chart with one set of values.
 // - The baseline is `.frontdesk-baseline.yaml`. The findings in it are accepted, and fail no run.
-import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.ts';
 
 export type {
   Diagnostic,
@@ -14,7 +14,7 @@ export type {
   ExcerptLine,
   Fix,
   TextEdit,
-} from '../../client/diagnostics/diagnostic.js';
+} from '../../client/diagnostics/diagnostic.ts';
 
 type Strings = string | readonly string[] | undefined;
 

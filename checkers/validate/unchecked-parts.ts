@@ -5,16 +5,16 @@
 // - `describeUncheckedPaths` yields an error for a path in which nothing was checked.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { FileResult } from '../../client/diagnostics/file-result.js';
-import { uniqueBy } from '../../runtime/collections/collections.js';
-import { splitPathPattern } from '../repository/files/path-pattern.js';
-import { isInside } from '../repository/files/root.js';
-import type { Inputs } from './collect-inputs.js';
-import { hasObjects } from './count-results.js';
-import type { Decisions } from './findings/filters.js';
-import { stopsCheck, type Finding } from './findings/finding.js';
-import { findingInput, resultOf, type Input, type Results } from './input.js';
-import type { Diagnostic, NotRenderedSource, UncheckedFile, ValidateReport } from './types.js';
+import type { FileResult } from '../../client/diagnostics/file-result.ts';
+import { uniqueBy } from '../../runtime/collections/collections.ts';
+import { splitPathPattern } from '../repository/files/path-pattern.ts';
+import { isInside } from '../repository/files/root.ts';
+import type { Inputs } from './collect-inputs.ts';
+import { hasObjects } from './count-results.ts';
+import type { Decisions } from './findings/filters.ts';
+import { stopsCheck, type Finding } from './findings/finding.ts';
+import { findingInput, resultOf, type Input, type Results } from './input.ts';
+import type { Diagnostic, NotRenderedSource, UncheckedFile, ValidateReport } from './types.ts';
 
 /** Returns the report's lists of files that were not checked in full. It omits the empty lists. */
 export function listPartlyCheckedFiles(

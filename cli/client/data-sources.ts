@@ -1,9 +1,9 @@
 // Builds the data of a ConfigMap or a Secret from --from-literal, --from-file and --from-env-file.
 import { basename, join } from 'node:path';
-import { decodeText, findEncodingError } from '../../apiserver/apimachinery/text-encoding.js';
-import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import type { ClientHost } from './host.js';
-import type { dataFlags } from './write-flags.js';
+import { decodeText, findEncodingError } from '../../apiserver/apimachinery/text-encoding.ts';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import type { ClientHost } from './host.ts';
+import type { dataFlags } from './write-flags.ts';
 
 type Flags = FlagValues<typeof dataFlags>;
 type Entry = readonly [key: string, value: string | Uint8Array];

@@ -1,11 +1,11 @@
 // Finds the objects that an object owns. The API has no query for that, so this lists the metadata
 // of every resource, as the garbage collector does.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { append } from '../../runtime/collections/collections.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { metadataOnly, readList } from './objects.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { metadataOnly, readList } from './objects.ts';
 
 export interface Dependent {
   /** For example `ReplicaSet/web-5d4f`. */

@@ -1,22 +1,22 @@
 // Flags of the commands that talk to a server. Names and shorthands are kubectl's.
-import { shellNames } from '../../runtime/shell/shells.js';
+import { shellNames } from '../../runtime/shell/shells.ts';
 import {
   parseArguments,
   UnknownFlagError,
   UsageError,
   type FlagTable,
   type Parsed,
-} from '../../runtime/options/flag-parser.js';
+} from '../../runtime/options/flag-parser.ts';
 import {
   durationIn,
   integerIn,
   list,
   nonEmpty,
   oneOf,
-} from '../../cluster/flags/parser/value-parsers.js';
-import { flagNameOf, includesFlag, kubectlFlags, kubectlOnlyFlags } from '../kubectl-names.js';
-import { KubectlOnlyError } from './kubectl-only-error.js';
-import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
+} from '../../cluster/flags/parser/value-parsers.ts';
+import { flagNameOf, includesFlag, kubectlFlags, kubectlOnlyFlags } from '../kubectl-names.ts';
+import { KubectlOnlyError } from './kubectl-only-error.ts';
+import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
 
 /** Parses one of `modes`. As in kubectl, `true` and `false` each stand for one of them. */
 const modeOrBoolean =

@@ -1,23 +1,23 @@
 // Everything outside the process that a client command uses. local-host.ts provides it on this
 // machine, and the playground's shell provides it in a browser.
-import type { Shell } from '../../runtime/shell/shells.js';
+import type { Shell } from '../../runtime/shell/shells.ts';
 import {
   ApiClient,
   kubectlMaxRetries,
   RequestTimeoutError,
   type ApiRequest,
-} from '../../client/api-client.js';
-import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubeconfig-loader.js';
-import type { ManifestInputs } from '../../client/manifests/manifests.js';
-import { RestMapper } from '../../client/rest-mapper.js';
-import type { ClientTransport } from '../../client/transport/transport.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
-import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
-import { renderDiagnostic } from '../../client/diagnostics/render.js';
-import { DiagnosedError, diagnosticsOf } from '../../client/manifests/diagnosed-error.js';
-import type { Screen } from '../output/screen.js';
+} from '../../client/api-client.ts';
+import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubeconfig-loader.ts';
+import type { ManifestInputs } from '../../client/manifests/manifests.ts';
+import { RestMapper } from '../../client/rest-mapper.ts';
+import type { ClientTransport } from '../../client/transport/transport.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.ts';
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.ts';
+import { renderDiagnostic } from '../../client/diagnostics/render.ts';
+import { DiagnosedError, diagnosticsOf } from '../../client/manifests/diagnosed-error.ts';
+import type { Screen } from '../output/screen.ts';
 
 export interface ClientHost {
   /** The name by which the client was called. It starts the User-Agent and the field managers. */
@@ -140,7 +140,7 @@ export async function diagnose(
   live?: KubeObject,
 ): Promise<DiagnosedError> {
   if (error instanceof DiagnosedError) return error;
-  const { describeManifestError } = await import('../../client/manifests/manifest-errors.js');
+  const { describeManifestError } = await import('../../client/manifests/manifest-errors.ts');
   return describeManifestError(error, manifest, live);
 }
 

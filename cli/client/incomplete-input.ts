@@ -1,19 +1,19 @@
 // Decides whether the input of --prune may lack an object that the user's files do hold.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import {
   decodeText,
   ManifestError,
   readDocumentsWithText,
   toManifests,
-} from '../../apiserver/apimachinery/manifest-reader.js';
+} from '../../apiserver/apimachinery/manifest-reader.ts';
 import {
   splitFilename,
   type ManifestInputs,
   type ManifestLocations,
-} from '../../client/manifests/manifests.js';
-import { formatObjectName } from '../../client/rest-mapper.js';
-import type { PruneCandidate } from './pruner.js';
-import type { ApplyInput } from './read-to-apply.js';
+} from '../../client/manifests/manifests.ts';
+import { formatObjectName } from '../../client/rest-mapper.ts';
+import type { PruneCandidate } from './pruner.ts';
+import type { ApplyInput } from './read-to-apply.ts';
 
 /**
  * Resolves to the reason to prune nothing, if there is one. A skipped file counts only if it holds a
@@ -48,7 +48,7 @@ async function findInFile(
     ['apiVersion', kind, metadata.name ?? ''].every((word) => text.includes(word)),
   );
   if (mentioned.length === 0) return undefined;
-  const { Locator } = await import('../../client/diagnostics/locator.js');
+  const { Locator } = await import('../../client/diagnostics/locator.ts');
   try {
     const documents = readDocumentsWithText(bytes, file);
     // After a missing "---", the keys of the next object overwrite those of the one before.

@@ -1,7 +1,7 @@
 // Serializes a client configuration as a kubeconfig.
-import { toJson } from '../../apiserver/apimachinery/json/json.js';
-import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import type { ClientConfig } from '../../client/transport/kubeconfig-loader.js';
+import { toJson } from '../../apiserver/apimachinery/json/json.ts';
+import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.ts';
+import type { ClientConfig } from '../../client/transport/kubeconfig-loader.ts';
 
 /** Returns a kubeconfig with one cluster, one user and one context, all called `name`. */
 export function formatKubeconfig({ cluster, user, namespace }: ClientConfig, name: string): string {

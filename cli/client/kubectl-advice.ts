@@ -1,8 +1,8 @@
 // The advice for a command, flag or format that kubectl has and frontdesk does not.
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { printable } from '../../runtime/text/sanitize.js';
+import { terminalShell } from '../../runtime/shell/terminal-shell.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
 
 /**
  * Returns the advice for a KubectlOnlyError. Unless $KUBECONFIG or --context names the cluster,

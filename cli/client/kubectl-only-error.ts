@@ -1,4 +1,4 @@
-import { UsageError } from '../../runtime/options/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 
 /**
  * The error for a command, flag or format that kubectl has and frontdesk does not. The message names

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { isWindows } from '../../runtime/process/programs.js';
-import { readInputFile } from '../../runtime/files/read-input.js';
-import type { TextEditor } from './host.js';
+import { isWindows } from '../../runtime/process/programs.ts';
+import { readInputFile } from '../../runtime/files/read-input.ts';
+import type { TextEditor } from './host.ts';
 
 async function writeTemporary(content: string | Uint8Array): Promise<string> {
   const path = join(await mkdtemp(join(tmpdir(), 'frontdesk-edit-')), 'object.yaml');

@@ -3,22 +3,22 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { HttpTransport } from '../../client/transport/http-transport.js';
+import { HttpTransport } from '../../client/transport/http-transport.ts';
 import {
   localKubeconfig,
   readClientConfig,
   readCurrentContext,
   type ClientConfig,
-} from '../../client/transport/kubeconfig-loader.js';
-import type { ClientTransport } from '../../client/transport/transport.js';
-import { localInputs } from '../../client/manifests/local-manifests.js';
-import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { protectStdout } from '../../runtime/files/protect-secret.js';
-import { readInputFile } from '../../runtime/files/read-input.js';
-import { screenOf, stdoutScreen } from '../output/screen.js';
-import { markStartupComplete } from '../process/startup-complete.js';
-import { reportWarning, type ClientHost } from './host.js';
-import { formatKubeconfig } from './kubeconfig-writer.js';
+} from '../../client/transport/kubeconfig-loader.ts';
+import type { ClientTransport } from '../../client/transport/transport.ts';
+import { localInputs } from '../../client/manifests/local-manifests.ts';
+import { terminalShell } from '../../runtime/shell/terminal-shell.ts';
+import { protectStdout } from '../../runtime/files/protect-secret.ts';
+import { readInputFile } from '../../runtime/files/read-input.ts';
+import { screenOf, stdoutScreen } from '../output/screen.ts';
+import { markStartupComplete } from '../process/startup-complete.ts';
+import { reportWarning, type ClientHost } from './host.ts';
+import { formatKubeconfig } from './kubeconfig-writer.ts';
 
 const tempDirPrefix = 'frontdesk-at-';
 
@@ -47,7 +47,7 @@ export const createLocalHost = (): ClientHost => ({
     },
   },
   renderKustomization: async (directory) =>
-    (await import('../../checkers/repository/kustomize/program.js')).renderKustomization(directory),
+    (await import('../../checkers/repository/kustomize/program.ts')).renderKustomization(directory),
   readFile: (path) => Promise.resolve(path).then(readInputFile),
   listFiles,
   kubeconfigs: {
@@ -59,7 +59,7 @@ export const createLocalHost = (): ClientHost => ({
     temporaryDirectoryOf,
   },
   connect,
-  openEditor: async () => (await import('./local-editor.js')).localEditor,
+  openEditor: async () => (await import('./local-editor.ts')).localEditor,
   checkKeyPair,
   controllersAdvice:
     'To run them, start the server with --simulated-nodes=1. Under `frontdesk learn`, run `frontdesk learn start-controllers`.',

@@ -1,9 +1,9 @@
 // Tells the user when a command depends on controllers that do not seem to run. frontdesk starts
 // them only on request, so a wait would otherwise never end, and not say why.
-import { getObjects, getInt, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { ClientHost } from './host.js';
-import { creationTimeOf } from './objects.js';
+import { getObjects, getInt, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { ClientHost } from './host.ts';
+import { creationTimeOf } from './objects.ts';
 
 /** A running controller or scheduler reacts to a change well within this time. */
 const reactionMs = 3000;

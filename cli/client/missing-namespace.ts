@@ -1,5 +1,5 @@
 // The server answers a GET in a namespace that does not exist as if only the object were missing.
-import { ServerError, type ApiClient } from '../../client/api-client.js';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
 
 const isNotFound = (error: unknown): boolean => error instanceof ServerError && error.code === 404;
 

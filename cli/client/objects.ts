@@ -1,13 +1,13 @@
 // Lists and follows objects, for the commands that need more than one request for a target.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { ListOptions, Stored } from '../../apiserver/apimachinery/local-client-types.js';
-import { parseWatchEvent, RequestTimeoutError, type ApiClient } from '../../client/api-client.js';
-import { resourcePath } from '../../client/rest-mapper.js';
-import type { WatchedCollection } from '../../client/list-watch/list-and-watch.js';
-import { watchStates } from '../../client/list-watch/watch-states.js';
-import { itemsOf } from '../../client/list-items.js';
-import { reportRetry, type ClientHost } from './host.js';
-import type { Target } from './targets.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { ListOptions, Stored } from '../../apiserver/apimachinery/local-client-types.ts';
+import { parseWatchEvent, RequestTimeoutError, type ApiClient } from '../../client/api-client.ts';
+import { resourcePath } from '../../client/rest-mapper.ts';
+import type { WatchedCollection } from '../../client/list-watch/list-and-watch.ts';
+import { watchStates } from '../../client/list-watch/watch-states.ts';
+import { itemsOf } from '../../client/list-items.ts';
+import { reportRetry, type ClientHost } from './host.ts';
+import type { Target } from './targets.ts';
 
 /** The Accept header for a list of only the objects' metadata. */
 export const metadataOnly =

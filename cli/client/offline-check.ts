@@ -1,29 +1,29 @@
 // Checks the objects that a server dry run cannot check. It stores no Namespace or CRD, so the server
 // answers NotFound for an object that needs one from the same manifests.
-import { getObjects, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
+import { getObjects, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   parseApiVersion,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.ts';
 import {
   defaultMinor,
   newestMinor,
   oldestMinor,
   Release,
-} from '../../apiserver/releases/release.js';
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import { checkObject } from '../../client/diagnostics/check-object.js';
-import { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
-import { Locator } from '../../client/diagnostics/locator.js';
-import { Subject } from '../../client/diagnostics/wording.js';
-import { DiagnosedError } from '../../client/manifests/diagnosed-error.js';
-import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { readObject } from './writer.js';
+} from '../../apiserver/releases/release.ts';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import { checkObject } from '../../client/diagnostics/check-object.ts';
+import { KindCatalog } from '../../client/diagnostics/kind-catalog.ts';
+import { Locator } from '../../client/diagnostics/locator.ts';
+import { Subject } from '../../client/diagnostics/wording.ts';
+import { DiagnosedError } from '../../client/manifests/diagnosed-error.ts';
+import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { readObject } from './writer.ts';
 
 /** The user may lack the permission for these reads. The check then does without them. */
 function ignoreServerError(error: unknown): undefined {

@@ -1,24 +1,24 @@
 // `apply --prune` and `diff --prune`: finds and deletes the objects that an earlier client-side
 // apply created and that are not in the manifests. The rules are based on kubectl's, in
 // https://kubernetes.io/docs/tasks/manage-kubernetes-objects/declarative-config/#alternative-kubectl-apply-f-directory-prune
-import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import { isNamespace } from '../../client/apply/apply-order.js';
+import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.ts';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import { isNamespace } from '../../client/apply/apply-order.ts';
 import {
   deleteObject,
   warnOfFinalizers,
   type DeleteOptions,
-} from '../../client/apply/delete-object.js';
+} from '../../client/apply/delete-object.ts';
 import {
   formatObjectName,
   resourcePath,
   RestMapper,
   type ServedResource,
-} from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { readList } from './objects.js';
-import type { AppliedManifest } from './recording-applier.js';
+} from '../../client/rest-mapper.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { readList } from './objects.ts';
+import type { AppliedManifest } from './recording-applier.ts';
 
 const defaultAllowlist = [
   'core/v1/ConfigMap',

@@ -1,19 +1,19 @@
 // Reads the manifests of `apply` and `diff`: the files of -f, or what kustomize builds for -k.
-import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
+import { valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import type { LabelSelector } from '../../apiserver/apimachinery/selectors/label-selector.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import type { LabelSelector } from '../../apiserver/apimachinery/selectors/label-selector.ts';
 import {
   readManifestSet,
   type ManifestLocations,
   type ManifestSet,
-} from '../../client/manifests/manifests.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import type { ClientHost } from './host.js';
+} from '../../client/manifests/manifests.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import type { ClientHost } from './host.ts';
 
 interface InputFlags extends ManifestLocations {
   readonly kustomize?: string | undefined;
@@ -40,7 +40,7 @@ async function compileSelector(text: string): Promise<(object: KubeObject) => bo
   // A blank selector, as from an unset variable, would let --prune select everything.
   if (text.trim() === '') throw new UsageError('--selector may not be empty');
   const { parseLabelSelector } =
-    await import('../../apiserver/apimachinery/selectors/label-selector.js');
+    await import('../../apiserver/apimachinery/selectors/label-selector.ts');
   let selector: LabelSelector;
   try {
     selector = parseLabelSelector(text);

@@ -1,17 +1,17 @@
 // Applies manifests, and keeps each object as it was before and after, for `apply -o` and `diff`.
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   parseApiVersion,
   type Json,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { Applier, type ApplierOptions, type AppliedLine } from '../../client/apply/applier.js';
-import type { ObjectEndpoint, WriteOptions } from '../../client/object-endpoint.js';
-import { formatObjectName } from '../../client/rest-mapper.js';
-import { diagnose } from './host.js';
-import type { OfflineCheck } from './offline-check.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { Applier, type ApplierOptions, type AppliedLine } from '../../client/apply/applier.ts';
+import type { ObjectEndpoint, WriteOptions } from '../../client/object-endpoint.ts';
+import { formatObjectName } from '../../client/rest-mapper.ts';
+import { diagnose } from './host.ts';
+import type { OfflineCheck } from './offline-check.ts';
 
 export interface AppliedManifest extends AppliedLine {
   /** Undefined for a new object. */
@@ -38,7 +38,7 @@ export class RecordingApplier {
     this.#onWarning = onWarning;
     // The check loads the server's rules, which most dry runs do not need.
     this.#openOfflineCheck = async () =>
-      (await import('./offline-check.js')).OfflineCheck.open(client, { isStrict, onWarning });
+      (await import('./offline-check.ts')).OfflineCheck.open(client, { isStrict, onWarning });
     this.#applier = new Applier(client, {
       ...options,
       endpointOf: (_object, _options, standard) =>

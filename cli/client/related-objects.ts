@@ -5,11 +5,11 @@ import {
   getObjects,
   getString,
   getStrings,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import { readList } from './objects.js';
-import { readObject } from './writer.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import { readList } from './objects.ts';
+import { readObject } from './writer.ts';
 
 export interface RelatedTable {
   readonly heading: string;

@@ -1,14 +1,14 @@
 // Resolves the arguments of a read command: `pods`, `pod web` or `deploy/web`.
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { parseClientArguments, type ClientArguments, type ClientCommand } from './flags.js';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { parseClientArguments, type ClientArguments, type ClientCommand } from './flags.ts';
 import {
   checkName,
   type RestMapper,
   splitResourceAndName,
   type ServedResource,
-} from '../../client/rest-mapper.js';
-import { connect, createMapper, type ClientHost } from './host.js';
+} from '../../client/rest-mapper.ts';
+import { connect, createMapper, type ClientHost } from './host.ts';
 
 export interface ResourceArgs {
   readonly client: ApiClient;

@@ -1,15 +1,15 @@
 // Keeps the values of a Secret out of `describe` and `diff`. The values of its annotations are
 // hidden too, because kubectl and other tools copy whole manifests into them.
-import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { equalJson, ownValue } from '../../apiserver/apimachinery/json/json.js';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson, ownValue } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
-import { DiagnosedError, diagnosticsOf } from '../../client/manifests/diagnosed-error.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.ts';
+import { DiagnosedError, diagnosticsOf } from '../../client/manifests/diagnosed-error.ts';
 
 export const hiddenValue = '***';
 

@@ -1,14 +1,14 @@
 // Calls the routes of apiserver/http/endpoints/store-routes.ts with an administrator's kubeconfig.
-import { ApiClient, RequestTimeoutError, ServerError } from '../../client/api-client.js';
-import { HttpTransport } from '../../client/transport/http-transport.js';
-import { readClientConfig, type ClientConfig } from '../../client/transport/kubeconfig-loader.js';
-import type { CaAnswer } from '../../cluster/server/certs/join-credentials.js';
+import { ApiClient, RequestTimeoutError, ServerError } from '../../client/api-client.ts';
+import { HttpTransport } from '../../client/transport/http-transport.ts';
+import { readClientConfig, type ClientConfig } from '../../client/transport/kubeconfig-loader.ts';
+import type { CaAnswer } from '../../cluster/server/certs/join-credentials.ts';
 import type {
   ChangeOutcome,
   ClusterOperations,
   ClusterStatus,
   JoinRequest,
-} from '../../store/index.js';
+} from '../../store/index.ts';
 
 const membersPath = '/store/v1/members';
 const defaultTimeoutMs = 30_000;

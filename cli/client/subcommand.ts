@@ -1,8 +1,8 @@
 // Finds the subcommand in the arguments of `config`, `rollout`, `set` and `create secret`.
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { splitFirstWord } from '../command-name.js';
-import { KubectlOnlyError } from './kubectl-only-error.js';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { splitFirstWord } from '../command-name.ts';
+import { KubectlOnlyError } from './kubectl-only-error.ts';
 
 const kubectlOnlySubcommands: Readonly<Record<string, readonly string[]>> = {
   config: [

@@ -1,20 +1,20 @@
 // Finds the objects that a command acts on: by name, by selector or from manifests.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
-import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { flagNameOf } from '../kubectl-names.js';
-import { selectorQuery, splitShorthands, type ClientArguments } from './flags.js';
-import { createMapper, reportError, type ClientHost } from './host.js';
-import { KubectlOnlyError } from './kubectl-only-error.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.ts';
+import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { flagNameOf } from '../kubectl-names.ts';
+import { selectorQuery, splitShorthands, type ClientArguments } from './flags.ts';
+import { createMapper, reportError, type ClientHost } from './host.ts';
+import { KubectlOnlyError } from './kubectl-only-error.ts';
 import {
   checkNamedObject,
   parseTypeArguments,
   resolveTypeArgument,
   type TypeArgument,
-} from './resource-args.js';
+} from './resource-args.ts';
 
 type FlagName =
   | 'namespace'

@@ -3,29 +3,29 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { TLSSocket, type DetailedPeerCertificate } from 'node:tls';
-import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
-import { readServerEndpoint } from '../../apiserver/kubeconfig/connection.js';
-import type { KeyPair } from '../../apiserver/pki/certificates.js';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.ts';
+import { readServerEndpoint } from '../../apiserver/kubeconfig/connection.ts';
+import type { KeyPair } from '../../apiserver/pki/certificates.ts';
 import {
   checkMemberRole,
   issueMemberCertificate,
   memberServerName,
-} from '../../apiserver/pki/member-certificate.js';
-import { readPair } from '../../apiserver/pki/pki.js';
-import { ServerError } from '../../client/api-client.js';
-import { dial } from '../../client/transport/dial.js';
-import type { ClientConfig, User } from '../../client/transport/kubeconfig-loader.js';
-import { ConnectionLostError } from '../../client/transport/transport.js';
+} from '../../apiserver/pki/member-certificate.ts';
+import { readPair } from '../../apiserver/pki/pki.ts';
+import { ServerError } from '../../client/api-client.ts';
+import { dial } from '../../client/transport/dial.ts';
+import type { ClientConfig, User } from '../../client/transport/kubeconfig-loader.ts';
+import { ConnectionLostError } from '../../client/transport/transport.ts';
 import {
   hashCa,
   parseJoinToken,
   resemblesJoinToken,
   type JoinToken,
-} from '../../cluster/server/certs/join-token.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { systemTimeMs } from '../../runtime/time/clock.js';
-import { systemTimer } from '../../runtime/time/timer.js';
-import { StoreClient } from './store-client.js';
+} from '../../cluster/server/certs/join-token.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { systemTimeMs } from '../../runtime/time/clock.ts';
+import { systemTimer } from '../../runtime/time/timer.ts';
+import { StoreClient } from './store-client.ts';
 
 /** A server has responded, but is not the token's, or does not accept it. */
 export class TokenRejectedError extends Error {}

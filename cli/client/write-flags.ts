@@ -1,9 +1,9 @@
 // Flags of create, run, label, annotate, patch, replace and scale, and the parts that the other
 // commands from kubectl build their tables from. Names and shorthands are kubectl's.
-import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { durationIn, integerIn, list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { UsageError, type Flag, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { clientFlags, maxTimeoutMs, objectOutputFlag } from './flags.js';
+import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { durationIn, integerIn, list, oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import { UsageError, type Flag, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { clientFlags, maxTimeoutMs, objectOutputFlag } from './flags.ts';
 
 const { kubeconfig, context, as, namespace, filename, recursive, selector, all, validate } =
   clientFlags;

@@ -1,20 +1,20 @@
 // The common part of the commands that act on one object after another, such as label and scale: the
 // connection, the options of their requests, and the line or the object that they print.
-import { getObjects } from '../../apiserver/apimachinery/field-accessors.js';
-import { toJson } from '../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { dryRunSuffixes } from '../../client/manifests/manifests.js';
-import { fieldValidations, HttpEndpoint, type WriteOptions } from '../../client/object-endpoint.js';
-import { formatObjectName, type ServedResource } from '../../client/rest-mapper.js';
-import { formatValue } from '../commands/inspect-format.js';
-import { compileFlag, parseTemplate, type Template } from '../output/json-path-template.js';
-import { connect, reportError, reportWarning, type ClientHost } from './host.js';
-import { withMissingNamespace } from './missing-namespace.js';
-import { isSecret } from './secret-mask.js';
-import type { Planner, Target } from './targets.js';
-import type { WriteFlags } from './write-flags.js';
+import { getObjects } from '../../apiserver/apimachinery/field-accessors.ts';
+import { toJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { dryRunSuffixes } from '../../client/manifests/manifests.ts';
+import { fieldValidations, HttpEndpoint, type WriteOptions } from '../../client/object-endpoint.ts';
+import { formatObjectName, type ServedResource } from '../../client/rest-mapper.ts';
+import { formatValue } from '../commands/inspect-format.ts';
+import { compileFlag, parseTemplate, type Template } from '../output/json-path-template.ts';
+import { connect, reportError, reportWarning, type ClientHost } from './host.ts';
+import { withMissingNamespace } from './missing-namespace.ts';
+import { isSecret } from './secret-mask.ts';
+import type { Planner, Target } from './targets.ts';
+import type { WriteFlags } from './write-flags.ts';
 
 type Flags = Partial<WriteFlags> & {
   readonly validate?: keyof typeof fieldValidations | undefined;

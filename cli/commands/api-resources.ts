@@ -1,14 +1,14 @@
 // frontdesk api-resources.
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import { RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { compareAscending } from '../../runtime/collections/compare.js';
-import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import { connect, type ClientHost } from '../client/host.js';
-import { commaListFlag, namespacedFlags } from '../client/write-flags.js';
-import { formatColumns } from '../output/table.js';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import { RestMapper, type ServedResource } from '../../client/rest-mapper.ts';
+import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
+import { connect, type ClientHost } from '../client/host.ts';
+import { commaListFlag, namespacedFlags } from '../client/write-flags.ts';
+import { formatColumns } from '../output/table.ts';
 
 export const apiResourcesFlags = {
   ...namespacedFlags,

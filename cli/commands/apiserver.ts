@@ -2,12 +2,12 @@
 // mandatory --etcd-servers, so that a missing flag cannot start a built-in store by accident, and
 // with an identity Lease.
 import { hostname } from 'node:os';
-import { apiServer } from '../../apiserver/apimachinery/user-info.js';
-import { parseFlags, UsageError } from '../../cluster/flags/config.js';
-import { keepIdentityLease } from '../../cluster/server/identity-lease.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { logLine } from '../output/stderr-log.js';
-import { run } from './serve.js';
+import { apiServer } from '../../apiserver/apimachinery/user-info.ts';
+import { parseFlags, UsageError } from '../../cluster/flags/config.ts';
+import { keepIdentityLease } from '../../cluster/server/identity-lease.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { logLine } from '../output/stderr-log.ts';
+import { run } from './serve.ts';
 
 export async function apiserver(argv: readonly string[]): Promise<number> {
   const config = parseFlags(argv, process.env);

@@ -1,16 +1,16 @@
 // frontdesk apply. As in kubectl, an object that fails does not stop the others.
-import type { ApiClient } from '../../client/api-client.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import type { ManifestSet } from '../../client/manifests/manifests.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { parseClientArguments, type ClientArguments } from '../client/flags.js';
-import { KubectlOnlyError } from '../client/kubectl-only-error.js';
-import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
-import { explainIncompleteInput } from '../client/incomplete-input.js';
-import type { PruneCandidate, Pruner } from '../client/pruner.js';
-import { readToApply, type ApplyInput } from '../client/read-to-apply.js';
-import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
-import type { Writer } from '../client/writer.js';
+import type { ApiClient } from '../../client/api-client.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import type { ManifestSet } from '../../client/manifests/manifests.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { parseClientArguments, type ClientArguments } from '../client/flags.ts';
+import { KubectlOnlyError } from '../client/kubectl-only-error.ts';
+import { connect, reportError, reportWarning, type ClientHost } from '../client/host.ts';
+import { explainIncompleteInput } from '../client/incomplete-input.ts';
+import type { PruneCandidate, Pruner } from '../client/pruner.ts';
+import { readToApply, type ApplyInput } from '../client/read-to-apply.ts';
+import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.ts';
+import type { Writer } from '../client/writer.ts';
 
 type Flags = ClientArguments['flags'];
 
@@ -114,7 +114,7 @@ async function applyAll(
 }
 
 const openPruner = async ({ client, flags }: ApplyContext): Promise<Pruner> =>
-  (await import('../client/pruner.js')).Pruner.open(client, flags);
+  (await import('../client/pruner.ts')).Pruner.open(client, flags);
 
 /** Resolves to the exit code. */
 async function pruneAll(
@@ -181,6 +181,6 @@ const countOf = (count: number, noun: string, result: string): string[] =>
 
 /** The code that formats objects is loaded only when it is needed, so that a plain apply starts sooner. */
 async function loadPrinter(flags: Flags, host: ClientHost): Promise<Writer> {
-  const { Writer } = await import('../client/writer.js');
+  const { Writer } = await import('../client/writer.ts');
   return new Writer('apply', flags, host);
 }

@@ -1,14 +1,14 @@
 // Finds the words that can complete a command line. The scripts of completion.ts call this when
 // their own lists have no match, and the playground's shell calls it for every word.
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import type { Flag, FlagTable } from '../../runtime/options/flag-parser.js';
-import { clientFlags } from '../client/flags.js';
-import { connect, type ClientHost } from '../client/host.js';
-import { metadataOnly, readList } from '../client/objects.js';
-import type { Command } from '../command.js';
-import { readKeys, readKeySummary } from './inspect-selection.js';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.ts';
+import type { Flag, FlagTable } from '../../runtime/options/flag-parser.ts';
+import { clientFlags } from '../client/flags.ts';
+import { connect, type ClientHost } from '../client/host.ts';
+import { metadataOnly, readList } from '../client/objects.ts';
+import type { Command } from '../command.ts';
+import { readKeys, readKeySummary } from './inspect-selection.ts';
 
 interface CommandLine {
   /** The values of the flags, by their long names. */

@@ -1,10 +1,10 @@
 // `frontdesk completion` generates a shell completion script from the command and flag tables.
 import { homedir } from 'node:os';
-import { UsageError, type FlagTable } from '../../runtime/options/flag-parser.js';
-import { createLocalHost } from '../client/local-host.js';
-import { argumentsRequest } from '../command-name.js';
-import type { Command } from '../command.js';
-import { completeArgument, completeSyntax, flagWordsOf } from './complete-argument.js';
+import { UsageError, type FlagTable } from '../../runtime/options/flag-parser.ts';
+import { createLocalHost } from '../client/local-host.ts';
+import { argumentsRequest } from '../command-name.ts';
+import type { Command } from '../command.ts';
+import { completeArgument, completeSyntax, flagWordsOf } from './complete-argument.ts';
 
 /** The shell is blocked meanwhile. */
 const lookupTimeoutMs = 5000;

@@ -1,13 +1,13 @@
 // frontdesk create and run, which build an object from flags. `create -f` is in replace.ts.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
-import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { readConfigMapData, readSecretData } from '../client/data-sources.js';
-import { parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { KubectlOnlyError } from '../client/kubectl-only-error.js';
-import { chooseSubcommand } from '../client/subcommand.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { pemBlocks } from '../../apiserver/apimachinery/pem.ts';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { readConfigMapData, readSecretData } from '../client/data-sources.ts';
+import { parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { KubectlOnlyError } from '../client/kubectl-only-error.ts';
+import { chooseSubcommand } from '../client/subcommand.ts';
 import {
   commonFlags,
   createFlags,
@@ -15,9 +15,9 @@ import {
   splitPair,
   writeFlags,
   type WriteFlags,
-} from '../client/write-flags.js';
-import { Writer } from '../client/writer.js';
-import { createFromManifests } from './replace.js';
+} from '../client/write-flags.ts';
+import { Writer } from '../client/writer.ts';
+import { createFromManifests } from './replace.ts';
 
 export async function create(argv: readonly string[], host: ClientHost): Promise<number> {
   const kind = kindOf(argv);

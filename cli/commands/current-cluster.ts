@@ -4,17 +4,17 @@ import {
   getObjects,
   getOptionalString,
   getString,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { checkName } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import { createClient, type ClientHost } from '../client/host.js';
-import { KubectlOnlyError } from '../client/kubectl-only-error.js';
-import { readList } from '../client/objects.js';
-import { chooseSubcommand } from '../client/subcommand.js';
-import { namespacedFlags } from '../client/write-flags.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { checkName } from '../../client/rest-mapper.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
+import { createClient, type ClientHost } from '../client/host.ts';
+import { KubectlOnlyError } from '../client/kubectl-only-error.ts';
+import { readList } from '../client/objects.ts';
+import { chooseSubcommand } from '../client/subcommand.ts';
+import { namespacedFlags } from '../client/write-flags.ts';
 
 export const configFlags = { 'current-context': { kubeconfig: clientFlags.kubeconfig } };
 

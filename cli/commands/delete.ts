@@ -1,18 +1,18 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
-import { ServerError, type ApiClient } from '../../client/api-client.js';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
 import {
   deleteObject,
   waitUntilGone,
   warnOfFinalizers,
   type Deletion,
-} from '../../client/apply/delete-object.js';
-import { dryRunSuffixes } from '../../client/manifests/manifests.js';
-import { formatObjectName } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
-import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
-import { deadlineAfter } from '../client/objects.js';
-import { createPlanner, isSelection, type Target } from '../client/targets.js';
+} from '../../client/apply/delete-object.ts';
+import { dryRunSuffixes } from '../../client/manifests/manifests.ts';
+import { formatObjectName } from '../../client/rest-mapper.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.ts';
+import { connect, reportError, reportWarning, type ClientHost } from '../client/host.ts';
+import { deadlineAfter } from '../client/objects.ts';
+import { createPlanner, isSelection, type Target } from '../client/targets.ts';
 
 type Flags = ClientArguments['flags'];
 

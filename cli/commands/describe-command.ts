@@ -1,6 +1,6 @@
 // Formats one command's help, for `frontdesk help` and for the scripts of `envtest-assets`.
-import { describeFlags, describeGroups } from '../../cluster/flags/parser/help.js';
-import type { Command } from '../command.js';
+import { describeFlags, describeGroups } from '../../cluster/flags/parser/help.ts';
+import type { Command } from '../command.ts';
 
 /** Longer lines are hard to read. This is also the width used when stdout is not a terminal. */
 export const maxWidth = 100;

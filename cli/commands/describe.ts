@@ -1,19 +1,19 @@
 // frontdesk describe. It collects what output/description.ts prints.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import { resourcePath } from '../../client/rest-mapper.js';
-import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { readDependents, type Dependents } from '../client/dependents.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { noteNeverAttended } from '../client/missing-controllers.js';
-import { readList } from '../client/objects.js';
-import { readRelated } from '../client/related-objects.js';
-import { maskError } from '../client/secret-mask.js';
-import { createReadPlanner, type Target } from '../client/targets.js';
-import { fileFlags, namespacedFlags } from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
-import { formatDescription } from '../output/description.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import { resourcePath } from '../../client/rest-mapper.ts';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { readDependents, type Dependents } from '../client/dependents.ts';
+import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { noteNeverAttended } from '../client/missing-controllers.ts';
+import { readList } from '../client/objects.ts';
+import { readRelated } from '../client/related-objects.ts';
+import { maskError } from '../client/secret-mask.ts';
+import { createReadPlanner, type Target } from '../client/targets.ts';
+import { fileFlags, namespacedFlags } from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
+import { formatDescription } from '../output/description.ts';
 
 export const describeFlags = {
   ...namespacedFlags,

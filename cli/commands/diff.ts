@@ -1,22 +1,22 @@
 // frontdesk diff, which compares each live object with the result of applying its manifest in a
 // server dry run. As in kubectl, the exit code is 0 without a difference, 1 with one, and 2 on errors.
 import { createPatch, OMIT_HEADERS } from 'diff';
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { clientFlags, manifestSelectorFlag, parseKubectlArguments } from '../client/flags.js';
-import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
-import { explainIncompleteInput } from '../client/incomplete-input.js';
-import { Pruner } from '../client/pruner.js';
-import { readToApply } from '../client/read-to-apply.js';
-import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
-import { isSecret, maskError, maskSecret } from '../client/secret-mask.js';
-import { fileFlags, namespacedFlags } from '../client/write-flags.js';
-import { colorize } from '../output/colors.js';
-import type { Screen } from '../output/screen.js';
-import { formatValue } from './inspect-format.js';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.ts';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { clientFlags, manifestSelectorFlag, parseKubectlArguments } from '../client/flags.ts';
+import { connect, reportError, reportWarning, type ClientHost } from '../client/host.ts';
+import { explainIncompleteInput } from '../client/incomplete-input.ts';
+import { Pruner } from '../client/pruner.ts';
+import { readToApply } from '../client/read-to-apply.ts';
+import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.ts';
+import { isSecret, maskError, maskSecret } from '../client/secret-mask.ts';
+import { fileFlags, namespacedFlags } from '../client/write-flags.ts';
+import { colorize } from '../output/colors.ts';
+import type { Screen } from '../output/screen.ts';
+import { formatValue } from './inspect-format.ts';
 
 export const diffFlags = {
   ...namespacedFlags,

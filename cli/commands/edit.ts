@@ -1,22 +1,22 @@
 // frontdesk edit. It sends only what the user changed, so a concurrent change to another field stays.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import {
   ManifestError,
   type SourceManifest,
-} from '../../apiserver/apimachinery/manifest-reader.js';
-import { decodeText, findEncodingError } from '../../apiserver/apimachinery/text-encoding.js';
-import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import { ServerError } from '../../client/api-client.js';
-import type { HttpEndpoint } from '../../client/object-endpoint.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { createApplyPatch } from '../../client/apply/apply-patch.js';
-import { readManifestSet } from '../../client/manifests/manifests.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import { diagnose, reportError, type ClientHost, type TextEditor } from '../client/host.js';
-import { createReadPlanner } from '../client/targets.js';
-import { fileFlags, namespacedFlags } from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
-import { formatValue } from './inspect-format.js';
+} from '../../apiserver/apimachinery/manifest-reader.ts';
+import { decodeText, findEncodingError } from '../../apiserver/apimachinery/text-encoding.ts';
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.ts';
+import { ServerError } from '../../client/api-client.ts';
+import type { HttpEndpoint } from '../../client/object-endpoint.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { createApplyPatch } from '../../client/apply/apply-patch.ts';
+import { readManifestSet } from '../../client/manifests/manifests.ts';
+import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
+import { diagnose, reportError, type ClientHost, type TextEditor } from '../client/host.ts';
+import { createReadPlanner } from '../client/targets.ts';
+import { fileFlags, namespacedFlags } from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
+import { formatValue } from './inspect-format.ts';
 
 export const editFlags = { ...namespacedFlags, ...fileFlags, validate: clientFlags.validate };
 

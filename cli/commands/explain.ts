@@ -1,16 +1,16 @@
 // frontdesk explain, which reads the server's OpenAPI v3 document and so also covers CRDs.
-import { ownValue } from '../../apiserver/apimachinery/json/json.js';
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { groupVersionPath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { wrap } from '../../cluster/flags/parser/help.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { parseKubectlArguments } from '../client/flags.js';
-import { connect, type ClientHost } from '../client/host.js';
-import { namespacedFlags } from '../client/write-flags.js';
+import { ownValue } from '../../apiserver/apimachinery/json/json.ts';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { groupVersionPath, RestMapper, type ServedResource } from '../../client/rest-mapper.ts';
+import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { wrap } from '../../cluster/flags/parser/help.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { parseKubectlArguments } from '../client/flags.ts';
+import { connect, type ClientHost } from '../client/host.ts';
+import { namespacedFlags } from '../client/write-flags.ts';
 
 export const explainFlags = {
   ...namespacedFlags,

@@ -4,18 +4,18 @@ import {
   getObject,
   getObjects,
   getOptionalString,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import type { FlagValues } from '../../runtime/options/flag-parser.js';
-import { parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { podSpecOf } from '../client/pod-spec.js';
-import { createPlanner } from '../client/targets.js';
-import { commaListFlag, commonFlags, fileFlags, splitPair } from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.ts';
+import { textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import type { FlagValues } from '../../runtime/options/flag-parser.ts';
+import { parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { podSpecOf } from '../client/pod-spec.ts';
+import { createPlanner } from '../client/targets.ts';
+import { commaListFlag, commonFlags, fileFlags, splitPair } from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
 
 export const exposeFlags = {
   ...commonFlags,

@@ -1,31 +1,31 @@
 // frontdesk get and watch. They print the server's tables, or the objects in another format.
-import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
-import { connect, createMapper, reportError, watchLines, type ClientHost } from '../client/host.js';
-import { withMissingNamespace } from '../client/missing-namespace.js';
-import { formatDocument, formatValue } from './inspect-format.js';
-import { itemsOf } from '../../client/list-items.js';
-import { resourcePath, formatObjectName, type ServedResource } from '../../client/rest-mapper.js';
-import { TablePrinter, type Table } from '../output/table.js';
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.ts';
+import { connect, createMapper, reportError, watchLines, type ClientHost } from '../client/host.ts';
+import { withMissingNamespace } from '../client/missing-namespace.ts';
+import { formatDocument, formatValue } from './inspect-format.ts';
+import { itemsOf } from '../../client/list-items.ts';
+import { resourcePath, formatObjectName, type ServedResource } from '../../client/rest-mapper.ts';
+import { TablePrinter, type Table } from '../output/table.ts';
 import {
   checkNamedObject,
   parseTypeArguments,
   resolveTypeArgument,
   parseResourceArgs,
   type ResourceArgs,
-} from '../client/resource-args.js';
-import { parseCustomColumns, type CustomColumns } from '../output/custom-columns.js';
+} from '../client/resource-args.ts';
+import { parseCustomColumns, type CustomColumns } from '../output/custom-columns.ts';
 import {
   compileFlag,
   parseFieldPath,
   parseTemplate,
   type Template,
-} from '../output/json-path-template.js';
-import { sortByField } from '../output/sort-by-field.js';
-import { parseTrustedJson, toJson } from '../../apiserver/apimachinery/json/json.js';
-import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.js';
+} from '../output/json-path-template.ts';
+import { sortByField } from '../output/sort-by-field.ts';
+import { parseTrustedJson, toJson } from '../../apiserver/apimachinery/json/json.ts';
+import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.ts';
 
 const tableMediaType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
@@ -116,7 +116,7 @@ async function planManifests(
   const { flags } = args;
   if (flags['all-namespaces'] === true) throw new UsageError('specify either -A or -f, not both');
   // The code that reads manifests is loaded only for -f, so that a plain get starts sooner.
-  const { createPlanner } = await import('../client/targets.js');
+  const { createPlanner } = await import('../client/targets.ts');
   const plan = await createPlanner('get', args, argv, host);
   return async (client) => {
     const { targets, isComplete } = await plan(client);

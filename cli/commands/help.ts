@@ -1,10 +1,10 @@
 // `frontdesk help` lists the commands by group. `help COMMAND` describes one of them.
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { commandGroups, type Command } from '../command.js';
-import { commands } from '../command-table.js';
-import { adviseKubectl } from '../client/kubectl-advice.js';
-import { kubectlCommands } from '../kubectl-names.js';
-import { describeCommand, maxWidth } from './describe-command.js';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { commandGroups, type Command } from '../command.ts';
+import { commands } from '../command-table.ts';
+import { adviseKubectl } from '../client/kubectl-advice.ts';
+import { kubectlCommands } from '../kubectl-names.ts';
+import { describeCommand, maxWidth } from './describe-command.ts';
 
 function outputWidth(): number {
   const { isTTY, columns: terminalColumns } = process.stdout;

@@ -1,10 +1,10 @@
 // The response format of /inspect/v1/keys, and the formatting of keys and values for output.
-import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
-import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import type { ClientArguments } from '../client/flags.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { fitToLine, type Screen } from '../output/screen.js';
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.ts';
+import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.ts';
+import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.ts';
+import type { ClientArguments } from '../client/flags.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { fitToLine, type Screen } from '../output/screen.ts';
 
 export const inspectKeysPath = '/inspect/v1/keys';
 

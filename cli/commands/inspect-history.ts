@@ -1,9 +1,9 @@
 // `frontdesk inspect --history` shows the revisions of one key that have not been compacted.
-import type { ApiClient } from '../../client/api-client.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import type { ClientArguments } from '../client/flags.js';
-import { reportWarning, type ClientHost } from '../client/host.js';
+import type { ApiClient } from '../../client/api-client.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import type { ClientArguments } from '../client/flags.ts';
+import { reportWarning, type ClientHost } from '../client/host.ts';
 import {
   describeKey,
   documentFormat,
@@ -12,8 +12,8 @@ import {
   inspectKeysPath,
   listValueNotes,
   type InspectedKey,
-} from './inspect-format.js';
-import { findObject, listPrefixes, readKeys } from './inspect-selection.js';
+} from './inspect-format.ts';
+import { findObject, listPrefixes, readKeys } from './inspect-selection.ts';
 
 interface HistoryResponse {
   readonly revision: number;

@@ -1,10 +1,10 @@
 // Turns the arguments of `frontdesk inspect` into the keys to show.
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import type { KeySummary } from '../../apiserver/storage/key-summary.js';
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import { RestMapper, type ServedResource } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { inspectKeysPath, type InspectedKey } from './inspect-format.js';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import type { KeySummary } from '../../apiserver/storage/key-summary.ts';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import { RestMapper, type ServedResource } from '../../client/rest-mapper.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { inspectKeysPath, type InspectedKey } from './inspect-format.ts';
 
 export interface KeySelection {
   readonly prefix: string;

@@ -1,9 +1,9 @@
 // `frontdesk inspect --watch` prints one line per change: time, revision, verb, key and changed
 // fields. On a terminal, the line is colored and truncated to the terminal's width.
-import type { ApiClient } from '../../client/api-client.js';
-import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.js';
-import type { ClientArguments } from '../client/flags.js';
-import { describeField } from '../output/field-diff.js';
+import type { ApiClient } from '../../client/api-client.ts';
+import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.ts';
+import type { ClientArguments } from '../client/flags.ts';
+import { describeField } from '../output/field-diff.ts';
 import {
   describeValue,
   documentFormat,
@@ -12,13 +12,13 @@ import {
   filterKeyFields,
   listValueNotes,
   type InspectedKey,
-} from './inspect-format.js';
-import { colorize } from '../output/colors.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
-import { watchLines, type ClientHost } from '../client/host.js';
-import { fitToLine, remainingColumns, type Screen } from '../output/screen.js';
-import type { KeySelection } from './inspect-selection.js';
+} from './inspect-format.ts';
+import { colorize } from '../output/colors.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.ts';
+import { watchLines, type ClientHost } from '../client/host.ts';
+import { fitToLine, remainingColumns, type Screen } from '../output/screen.ts';
+import type { KeySelection } from './inspect-selection.ts';
 
 type Flags = ClientArguments['flags'];
 

@@ -1,27 +1,27 @@
 // `frontdesk inspect` shows the store's keys and values, like `etcdctl get /registry --prefix`.
 // --watch is in inspect-watch.ts, and --history in inspect-history.ts.
-import type { ApiClient } from '../../client/api-client.js';
-import { parseClientArguments, type ClientArguments } from '../client/flags.js';
-import { allowBareHistoryFlag, showHistory } from './inspect-history.js';
-import { watchChanges } from './inspect-watch.js';
+import type { ApiClient } from '../../client/api-client.ts';
+import { parseClientArguments, type ClientArguments } from '../client/flags.ts';
+import { allowBareHistoryFlag, showHistory } from './inspect-history.ts';
+import { watchChanges } from './inspect-watch.ts';
 import {
   describeKey,
   documentFormat,
   formatDocument,
   filterKeyFields,
   listValueNotes,
-} from './inspect-format.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { summaryText } from '../output/summary-text.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { connect, type ClientHost } from '../client/host.js';
+} from './inspect-format.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { summaryText } from '../output/summary-text.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { connect, type ClientHost } from '../client/host.ts';
 import {
   adviseOnPrefix,
   readKeys,
   readKeySummary,
   selectKeys,
   type KeySelection,
-} from './inspect-selection.js';
+} from './inspect-selection.ts';
 
 type Flags = ClientArguments['flags'];
 

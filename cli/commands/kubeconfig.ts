@@ -2,11 +2,11 @@
 // a token or certificate. The latter never contains the administrator's credentials.
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
-import { caCommonName } from '../../apiserver/pki/pki.js';
-import { UsageError } from '../../cluster/flags/config.js';
-import { writeOutput } from '../../runtime/files/write-output.js';
-import { parseArguments, type FlagValues } from '../../runtime/options/flag-parser.js';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.ts';
+import { caCommonName } from '../../apiserver/pki/pki.ts';
+import { UsageError } from '../../cluster/flags/config.ts';
+import { writeOutput } from '../../runtime/files/write-output.ts';
+import { parseArguments, type FlagValues } from '../../runtime/options/flag-parser.ts';
 import {
   checkLocalKubeconfig,
   localKubeconfig,
@@ -14,9 +14,9 @@ import {
   type ClientConfig,
   type Cluster,
   type User,
-} from '../../client/transport/kubeconfig-loader.js';
-import { formatKubeconfig } from '../client/kubeconfig-writer.js';
-import { fileFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
+} from '../../client/transport/kubeconfig-loader.ts';
+import { formatKubeconfig } from '../client/kubeconfig-writer.ts';
+import { fileFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
 
 export const kubeconfigFlags = {
   'data-dir': textFlag('DIR', 'Data directory of the server. Defaults to ./frontdesk-data.'),

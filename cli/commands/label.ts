@@ -1,10 +1,10 @@
 // frontdesk label and annotate.
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { createPlanner } from '../client/targets.js';
-import { writeFlags } from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { createPlanner } from '../client/targets.ts';
+import { writeFlags } from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
 
 /** The new value of each key, or null to remove it, as in a merge patch. */
 type Changes = ReadonlyMap<string, string | null>;

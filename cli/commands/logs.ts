@@ -1,20 +1,20 @@
 // frontdesk logs.
-import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { checkName, resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import { splitResourceAndName } from '../../client/rest-mapper.js';
-import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { durationIn, integerIn } from '../../cluster/flags/parser/value-parsers.js';
-import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import { connect, reportError, type ClientHost } from '../client/host.js';
-import { noteMissingControllers } from '../client/missing-controllers.js';
-import { withMissingNamespace } from '../client/missing-namespace.js';
-import { creationTimeOf, readList } from '../client/objects.js';
-import { namespacedFlags } from '../client/write-flags.js';
-import { readObject } from '../client/writer.js';
+import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { checkName, resourcePath, RestMapper } from '../../client/rest-mapper.ts';
+import { splitResourceAndName } from '../../client/rest-mapper.ts';
+import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { durationIn, integerIn } from '../../cluster/flags/parser/value-parsers.ts';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
+import { connect, reportError, type ClientHost } from '../client/host.ts';
+import { noteMissingControllers } from '../client/missing-controllers.ts';
+import { withMissingNamespace } from '../client/missing-namespace.ts';
+import { creationTimeOf, readList } from '../client/objects.ts';
+import { namespacedFlags } from '../client/write-flags.ts';
+import { readObject } from '../client/writer.ts';
 
 export const logsFlags = {
   ...namespacedFlags,

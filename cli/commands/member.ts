@@ -1,15 +1,15 @@
 // `frontdesk member list|token|remove` shows and changes the members of the embedded store's cluster.
-import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { writeOutput } from '../../runtime/files/write-output.js';
-import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
-import { formatBytes } from '../../runtime/text/format-bytes.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import type { ClusterStatus, MemberStatus } from '../../store/index.js';
-import { clientFlags } from '../client/flags.js';
-import { StoreClient } from '../client/store-client.js';
-import { chooseSubcommand } from '../client/subcommand.js';
-import { formatColumns } from '../output/table.js';
+import { textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import { writeOutput } from '../../runtime/files/write-output.ts';
+import { parseArguments, UsageError } from '../../runtime/options/flag-parser.ts';
+import { formatBytes } from '../../runtime/text/format-bytes.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import type { ClusterStatus, MemberStatus } from '../../store/index.ts';
+import { clientFlags } from '../client/flags.ts';
+import { StoreClient } from '../client/store-client.ts';
+import { chooseSubcommand } from '../client/subcommand.ts';
+import { formatColumns } from '../output/table.ts';
 
 const { kubeconfig } = clientFlags;
 const output = {

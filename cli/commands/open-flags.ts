@@ -1,6 +1,6 @@
 // The flags of `frontdesk open`. They have their own file so that help does not load the server.
-import { flags } from '../../cluster/flags/server-flags.js';
-import { fileFlag, switchFlag } from '../../cluster/flags/parser/flag-builders.js';
+import { flags } from '../../cluster/flags/server-flags.ts';
+import { fileFlag, switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
 
 export const openFlags = {
   'encryption-provider-config': {

@@ -1,21 +1,21 @@
 // `frontdesk open PATH` serves an etcd snapshot or data directory as a read-only Kubernetes API.
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Log } from '../../cluster/server/logger.js';
-import { startBackupServer } from '../../cluster/server/time-travel/backup-server.js';
-import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
-import { protectStdout } from '../../runtime/files/protect-secret.js';
-import { writeOutput } from '../../runtime/files/write-output.js';
-import { requireFlag, parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
-import { detectRoot } from '../../apiserver/storage/detect-layout.js';
-import { summarizeKeys } from '../../apiserver/storage/key-summary.js';
-import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
-import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { openBackup } from '../../store/index.js';
-import { openFlags } from './open-flags.js';
-import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.js';
-import { logLine } from '../output/stderr-log.js';
-import { summaryText } from '../output/summary-text.js';
+import type { Log } from '../../cluster/server/logger.ts';
+import { startBackupServer } from '../../cluster/server/time-travel/backup-server.ts';
+import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.ts';
+import { protectStdout } from '../../runtime/files/protect-secret.ts';
+import { writeOutput } from '../../runtime/files/write-output.ts';
+import { requireFlag, parseArguments, UsageError } from '../../runtime/options/flag-parser.ts';
+import { detectRoot } from '../../apiserver/storage/detect-layout.ts';
+import { summarizeKeys } from '../../apiserver/storage/key-summary.ts';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.ts';
+import { terminalShell } from '../../runtime/shell/terminal-shell.ts';
+import { openBackup } from '../../store/index.ts';
+import { openFlags } from './open-flags.ts';
+import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.ts';
+import { logLine } from '../output/stderr-log.ts';
+import { summaryText } from '../output/summary-text.ts';
 
 export async function open(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseArguments(openFlags, argv);

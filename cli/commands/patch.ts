@@ -1,15 +1,15 @@
 // frontdesk patch and scale.
-import { getObject, getOptionalInt } from '../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import type { Json } from '../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { KubectlOnlyError } from '../client/kubectl-only-error.js';
-import { createPlanner } from '../client/targets.js';
-import { writeFlags } from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
+import { getObject, getOptionalInt } from '../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.ts';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { KubectlOnlyError } from '../client/kubectl-only-error.ts';
+import { createPlanner } from '../client/targets.ts';
+import { writeFlags } from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
 
 export async function patch(argv: readonly string[], host: ClientHost): Promise<number> {
   const args = parseKubectlArguments(writeFlags.patch, 'patch', argv);

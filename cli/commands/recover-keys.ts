@@ -2,18 +2,18 @@
 // snapshot, which are missing, and whether that is a reason to refuse. It never overwrites a key.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
-import { listEncryptionKeys } from '../../apiserver/encryption/encryption-config.js';
-import { readFileIfExists, savePair, writePrivate } from '../../apiserver/pki/pki.js';
+import { listEncryptionKeys } from '../../apiserver/encryption/encryption-config.ts';
+import { readFileIfExists, savePair, writePrivate } from '../../apiserver/pki/pki.ts';
 import {
   parseRecoveryKeys,
   unsealKeys,
   type RecoveryKey,
   type ServerKeys,
-} from '../../apiserver/pki/recovery-key.js';
-import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
-import { writeOutput } from '../../runtime/files/write-output.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { ensureDirectory, type RecoveryPlan, type RecoverySource } from '../../store/index.js';
+} from '../../apiserver/pki/recovery-key.ts';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
+import { writeOutput } from '../../runtime/files/write-output.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { ensureDirectory, type RecoveryPlan, type RecoverySource } from '../../store/index.ts';
 
 export interface RecoveryKeyFile {
   readonly path: string;

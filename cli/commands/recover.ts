@@ -1,20 +1,20 @@
 // `frontdesk recover` makes a stopped server the only member of a new cluster, and says what to do next.
-import { describeValue } from '../../apiserver/storage/describe-value.js';
-import { fileFlag, switchFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
+import { describeValue } from '../../apiserver/storage/describe-value.ts';
+import { fileFlag, switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { nonEmpty } from '../../cluster/flags/parser/value-parsers.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { parseArguments, UsageError } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
 import {
   dataDirOfDatabase,
   isSameDirectory,
   recoverDataDir,
   type RecoverResult,
   type RecoverySource,
-} from '../../store/index.js';
-import { ProgressLine } from '../output/progress-line.js';
-import { limitGarbage } from '../process/limit-garbage.js';
-import { planKeys, readRecoveryKeyFile, type KeyPlan } from './recover-keys.js';
+} from '../../store/index.ts';
+import { ProgressLine } from '../output/progress-line.ts';
+import { limitGarbage } from '../process/limit-garbage.ts';
+import { planKeys, readRecoveryKeyFile, type KeyPlan } from './recover-keys.ts';
 
 export const recoverFlags = {
   'data-dir': {

@@ -1,14 +1,14 @@
 // frontdesk replace and create -f, which send each manifest as a whole. As in kubectl, an object
 // that fails does not stop the others.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
-import type { HttpEndpoint } from '../../client/object-endpoint.js';
-import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { parseKubectlArguments } from '../client/flags.js';
-import { reportError, reportRejection, type ClientHost } from '../client/host.js';
-import { manifestFlags } from '../client/write-flags.js';
-import { Writer } from '../client/writer.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.ts';
+import type { HttpEndpoint } from '../../client/object-endpoint.ts';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { parseKubectlArguments } from '../client/flags.ts';
+import { reportError, reportRejection, type ClientHost } from '../client/host.ts';
+import { manifestFlags } from '../client/write-flags.ts';
+import { Writer } from '../client/writer.ts';
 
 export const replace = (argv: readonly string[], host: ClientHost): Promise<number> =>
   sendManifests('replace', argv, host);

@@ -1,20 +1,20 @@
 // The parts of `serve --join` that concern the API server. store/member/join.ts has the join itself.
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { KeyPair } from '../../apiserver/pki/certificates.js';
-import { RequestTimeoutError, ServerError } from '../../client/api-client.js';
-import { ConnectionLostError } from '../../client/transport/transport.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import type { Config } from '../../cluster/flags/config.js';
+import type { KeyPair } from '../../apiserver/pki/certificates.ts';
+import { RequestTimeoutError, ServerError } from '../../client/api-client.ts';
+import { ConnectionLostError } from '../../client/transport/transport.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import type { Config } from '../../cluster/flags/config.ts';
 import {
   createExpiryCheck,
   receiveCa,
   type CaAnswer,
   type ServerJoinTarget,
-} from '../../cluster/server/certs/join-credentials.js';
-import { peersUseClusterCa } from '../../cluster/server/certs/member-tls.js';
-import { shellQuote } from '../../runtime/shell/shell-quote.js';
-import { systemClock, systemTimeMs } from '../../runtime/time/clock.js';
+} from '../../cluster/server/certs/join-credentials.ts';
+import { peersUseClusterCa } from '../../cluster/server/certs/member-tls.ts';
+import { shellQuote } from '../../runtime/shell/shell-quote.ts';
+import { systemClock, systemTimeMs } from '../../runtime/time/clock.ts';
 import {
   BootstrapError,
   isSameDirectory,
@@ -23,15 +23,15 @@ import {
   type ClusterStatus,
   type JoinRequest,
   type TargetAnswer,
-} from '../../store/index.js';
-import { StoreClient } from '../client/store-client.js';
+} from '../../store/index.ts';
+import { StoreClient } from '../client/store-client.ts';
 import {
   readJoinToken,
   TokenCredentials,
   TokenRejectedError,
-} from '../client/token-credentials.js';
-import { logLine } from '../output/stderr-log.js';
-import { isShownByAncestor } from '../process/parent-pids.js';
+} from '../client/token-credentials.ts';
+import { logLine } from '../output/stderr-log.ts';
+import { isShownByAncestor } from '../process/parent-pids.ts';
 
 /** A token and a kubeconfig each provide these. */
 interface JoinSource {

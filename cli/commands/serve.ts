@@ -7,28 +7,28 @@ import {
   UsageError,
   type Config,
   type ProcessConfig,
-} from '../../cluster/flags/config.js';
-import { ClusterError } from '../../cluster/cluster-error.js';
-import { startServer, type RunningServer } from '../../cluster/server/server.js';
-import type { ServerDeps } from '../../cluster/server/server-context.js';
-import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
-import { warnIfProxyIsUnusable } from '../process/proxy-warning.js';
-import { protectStdout } from '../../runtime/files/protect-secret.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
-import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import type { SpanExport } from '../../cluster/tracing/exporter.js';
-import { readTracingConfig, type TracingConfig } from '../../cluster/tracing/tracing-config.js';
-import { BootstrapError, FaultInjector, resolveQuotaBytes } from '../../store/index.js';
-import { sleep, systemClock } from '../../runtime/time/clock.js';
-import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor.js';
-import { connectToParent } from '../process/ipc.js';
-import { logLine, logClusterEvent } from '../output/stderr-log.js';
-import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
-import { markStartupComplete } from '../process/startup-complete.js';
-import { monitorMemory } from '../../runtime/memory/memory-monitor.js';
-import { readMemoryLimitBytes } from '../../runtime/memory/container-memory.js';
-import { thresholds } from '../../runtime/memory/thresholds.js';
+} from '../../cluster/flags/config.ts';
+import { ClusterError } from '../../cluster/cluster-error.ts';
+import { startServer, type RunningServer } from '../../cluster/server/server.ts';
+import type { ServerDeps } from '../../cluster/server/server-context.ts';
+import { MemberRemovedError } from '../../cluster/server/storage-backend/types.ts';
+import { warnIfProxyIsUnusable } from '../process/proxy-warning.ts';
+import { protectStdout } from '../../runtime/files/protect-secret.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import type { LogFields, LogMessage } from '../../cluster/server/logger.ts';
+import { terminalShell } from '../../runtime/shell/terminal-shell.ts';
+import type { SpanExport } from '../../cluster/tracing/exporter.ts';
+import { readTracingConfig, type TracingConfig } from '../../cluster/tracing/tracing-config.ts';
+import { BootstrapError, FaultInjector, resolveQuotaBytes } from '../../store/index.ts';
+import { sleep, systemClock } from '../../runtime/time/clock.ts';
+import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor.ts';
+import { connectToParent } from '../process/ipc.ts';
+import { logLine, logClusterEvent } from '../output/stderr-log.ts';
+import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.ts';
+import { markStartupComplete } from '../process/startup-complete.ts';
+import { monitorMemory } from '../../runtime/memory/memory-monitor.ts';
+import { readMemoryLimitBytes } from '../../runtime/memory/container-memory.ts';
+import { thresholds } from '../../runtime/memory/thresholds.ts';
 
 const removedMessage = 'this member was removed from its cluster';
 const spanFlushTimeoutMs = 1000;
@@ -121,7 +121,7 @@ async function loadJoinTarget(
   signal: AbortSignal,
 ): Promise<ServerDeps['join']> {
   if (config.join === undefined) return undefined;
-  const { createJoinTarget } = await import('./serve-join.js');
+  const { createJoinTarget } = await import('./serve-join.ts');
   return createJoinTarget(config, config.join, signal);
 }
 
@@ -173,7 +173,7 @@ async function startSpanExport(
   { recorderSource }: RunningServer,
   config: TracingConfig,
 ): Promise<SpanExport> {
-  const { exportSpans } = await import('../../cluster/tracing/exporter.js');
+  const { exportSpans } = await import('../../cluster/tracing/exporter.ts');
   const onFailure = (error: unknown): void => {
     logLine('failed to export trace spans', { endpoint: config.endpoint }, error);
   };

@@ -1,16 +1,16 @@
 // frontdesk set image.
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { createApplyPatch } from '../../client/apply/apply-patch.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { podSpecOf } from '../client/pod-spec.js';
-import { chooseSubcommand } from '../client/subcommand.js';
-import { createPlanner } from '../client/targets.js';
-import { selectionFlags, splitPair } from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { createApplyPatch } from '../../client/apply/apply-patch.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { podSpecOf } from '../client/pod-spec.ts';
+import { chooseSubcommand } from '../client/subcommand.ts';
+import { createPlanner } from '../client/targets.ts';
+import { selectionFlags, splitPair } from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
 
 export const setFlags = { image: selectionFlags };
 

@@ -1,9 +1,9 @@
 // Flags of `frontdesk snapshot`. The names match etcdctl (save) and etcdutl (status, restore), and
 // `save` also reads ETCDCTL_* variables.
-import type { FlagValues } from '../../runtime/options/flag-parser.js';
-import { integerIn, list, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { initialCluster, nonEmptyUrls } from '../../cluster/flags/parser/url-parsers.js';
-import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
+import type { FlagValues } from '../../runtime/options/flag-parser.ts';
+import { integerIn, list, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import { initialCluster, nonEmptyUrls } from '../../cluster/flags/parser/url-parsers.ts';
+import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
 
 const saveFlags = {
   kubeconfig: fileFlag(

@@ -1,21 +1,21 @@
 // `frontdesk snapshot save` fetches a snapshot through the API port or the etcd API.
 import { existsSync, statSync } from 'node:fs';
-import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
-import { findPemLayoutError } from '../../apiserver/pki/pem-file.js';
-import { removePartialFiles } from '../../runtime/files/replace-file.js';
-import { resolveDestination } from '../../runtime/files/write-output.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { formatBytes } from '../../runtime/text/format-bytes.js';
-import { printable } from '../../runtime/text/sanitize.js';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.ts';
+import { findPemLayoutError } from '../../apiserver/pki/pem-file.ts';
+import { removePartialFiles } from '../../runtime/files/replace-file.ts';
+import { resolveDestination } from '../../runtime/files/write-output.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { formatBytes } from '../../runtime/text/format-bytes.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
 import {
   EtcdUnreachableError,
   fetchSnapshot,
   isStaleSnapshotWarning,
   mayBeSnapshot,
   saveStream,
-} from '../../store/index.js';
-import { ProgressLine } from '../output/progress-line.js';
-import { flagsBySubcommand, type SaveFlags } from './snapshot-flags.js';
+} from '../../store/index.ts';
+import { ProgressLine } from '../output/progress-line.ts';
+import { flagsBySubcommand, type SaveFlags } from './snapshot-flags.ts';
 
 /** @throws Error if no quorum has confirmed the snapshot. It then replaces no file. */
 export async function saveSnapshotFile(
@@ -112,7 +112,7 @@ async function fetchFromApiServer(
   write: WriteSnapshot,
   onWarning: (text: string) => void,
 ): Promise<void> {
-  const { StoreClient } = await import('../client/store-client.js');
+  const { StoreClient } = await import('../client/store-client.ts');
   await new StoreClient(kubeconfig).snapshot(write, onWarning);
 }
 

@@ -1,7 +1,7 @@
 // Formats a snapshot's status in etcdutl's four output formats.
-import { measureColumns } from '../../runtime/text/columns.js';
-import { formatBytes } from '../../runtime/text/format-bytes.js';
-import type { BackupStatus } from '../../store/index.js';
+import { measureColumns } from '../../runtime/text/columns.ts';
+import { formatBytes } from '../../runtime/text/format-bytes.ts';
+import type { BackupStatus } from '../../store/index.ts';
 
 export type StatusFormat = 'simple' | 'table' | 'json' | 'fields';
 

@@ -1,19 +1,19 @@
 // `frontdesk snapshot`. Its subcommands save, status and restore are compatible with the flags, output
 // and files of etcdctl and etcdutl, and `key` creates the cluster's recovery key.
-import { UsageError } from '../../cluster/flags/config.js';
-import { requireFlag, parseArguments } from '../../runtime/options/flag-parser.js';
-import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
+import { UsageError } from '../../cluster/flags/config.ts';
+import { requireFlag, parseArguments } from '../../runtime/options/flag-parser.ts';
+import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.ts';
 import {
   describeExistingKey,
   restoreBackup,
   statusOfBackup,
   type ClusterStatus,
-} from '../../store/index.js';
-import { writeOutput } from '../../runtime/files/write-output.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { flagsBySubcommand, type RestoreFlags } from './snapshot-flags.js';
-import { saveSnapshotFile } from './snapshot-save.js';
-import { describeBackup } from './snapshot-table.js';
+} from '../../store/index.ts';
+import { writeOutput } from '../../runtime/files/write-output.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { flagsBySubcommand, type RestoreFlags } from './snapshot-flags.ts';
+import { saveSnapshotFile } from './snapshot-save.ts';
+import { describeBackup } from './snapshot-table.ts';
 
 const usage =
   'expected snapshot save FILE, snapshot status FILE, snapshot restore FILE or snapshot key';
@@ -43,9 +43,9 @@ async function createKey(argv: readonly string[]): Promise<void> {
   const { flags, positionals } = parseArguments(flagsBySubcommand.key, argv);
   if (positionals.length > 0)
     throw new UsageError('snapshot key takes no arguments: it prints the key');
-  const { StoreClient } = await import('../client/store-client.js');
+  const { StoreClient } = await import('../client/store-client.ts');
   const { formatRecoveryKey, generateRecoveryKey } =
-    await import('../../apiserver/pki/recovery-key.js');
+    await import('../../apiserver/pki/recovery-key.ts');
   const key = generateRecoveryKey();
   const client = new StoreClient(flags.kubeconfig);
   const isForced = flags.force === true;

@@ -4,11 +4,11 @@ import {
   getObjects,
   getOptionalInt,
   getString,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { JsonPathBoundsError } from '../../apiserver/crd/json-path.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { compileFlag, parseFieldPath, type FieldPath } from '../output/json-path-template.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { JsonPathBoundsError } from '../../apiserver/crd/json-path.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { compileFlag, parseFieldPath, type FieldPath } from '../output/json-path-template.ts';
 
 export type WaitCondition =
   | { readonly type: 'create' | 'delete' }

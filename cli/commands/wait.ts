@@ -1,21 +1,21 @@
 // frontdesk wait. All objects share one timeout, and each is checked at least once.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { withControllersNote } from '../client/missing-controllers.js';
-import { deadlineAfter, followTarget } from '../client/objects.js';
-import { createPlanner, isSelection, type Planner, type Target } from '../client/targets.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { withControllersNote } from '../client/missing-controllers.ts';
+import { deadlineAfter, followTarget } from '../client/objects.ts';
+import { createPlanner, isSelection, type Planner, type Target } from '../client/targets.ts';
 import {
   commonFlags,
   namespacedFlags,
   repeatedFlag,
   targetFlags,
   timeoutFlag,
-} from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
-import { parseWaitCondition, type WaitCondition } from './wait-condition.js';
+} from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
+import { parseWaitCondition, type WaitCondition } from './wait-condition.ts';
 
 export const waitFlags = {
   ...namespacedFlags,

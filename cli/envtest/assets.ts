@@ -5,22 +5,22 @@ import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { access, chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
-import { parseArguments, UsageError, type FlagTable } from '../../runtime/options/flag-parser.js';
-import { shellQuote } from '../../runtime/shell/shell-quote.js';
+import { parseArguments, UsageError, type FlagTable } from '../../runtime/options/flag-parser.ts';
+import { shellQuote } from '../../runtime/shell/shell-quote.ts';
 import {
   kubernetesVersionFlag,
   releaseFromEnvironment,
   releaseVariable,
-} from '../../cluster/flags/runtime-config.js';
-import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { ensureDirectory } from '../../store/index.js';
-import type { Command } from '../command.js';
-import { describeCommand } from '../commands/describe-command.js';
-import { packageVersion } from '../../apiserver/paths.js';
-import { frontdeskCommand } from '../process/own-command.js';
-import { userCacheDir } from '../../runtime/files/user-cache-dir.js';
-import { embeddedStoreVariable } from './embedded-store.js';
-import { startNodeScript } from './start-node.js';
+} from '../../cluster/flags/runtime-config.ts';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { ensureDirectory } from '../../store/index.ts';
+import type { Command } from '../command.ts';
+import { describeCommand } from '../commands/describe-command.ts';
+import { packageVersion } from '../../apiserver/paths.ts';
+import { frontdeskCommand } from '../process/own-command.ts';
+import { userCacheDir } from '../../runtime/files/user-cache-dir.ts';
+import { embeddedStoreVariable } from './embedded-store.ts';
+import { startNodeScript } from './start-node.ts';
 
 /**
  * envtest runs both with --help before each start. The scripts embed the help text, which saves two

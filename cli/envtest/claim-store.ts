@@ -3,15 +3,15 @@ import { createWriteStream, existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import type { EtcdConfig } from '../../cluster/flags/etcd-config.js';
-import { partSuffix } from '../../runtime/files/replace-file.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+import type { EtcdConfig } from '../../cluster/flags/etcd-config.ts';
+import { partSuffix } from '../../runtime/files/replace-file.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 import {
   startEtcdApi,
   type EtcdApiOptions,
   type EtcdServer,
   type Member,
-} from '../../store/index.js';
+} from '../../store/index.ts';
 import {
   claimedMessage,
   claimPath,
@@ -20,7 +20,7 @@ import {
   memberPathIn,
   storeFileIn,
   storeFileState,
-} from './embedded-store.js';
+} from './embedded-store.ts';
 
 /** An etcd without a quorum accepts the connection, but does not respond. */
 const claimTimeoutMs = 10_000;

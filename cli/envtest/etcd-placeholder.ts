@@ -14,7 +14,7 @@ import {
   memberPathIn,
   storeFileIn,
   storeFileState,
-} from './embedded-store.js';
+} from './embedded-store.ts';
 
 /** The flags that envtest passes by default. Any other one may need the full etcd. */
 const envtestFlag =

@@ -2,15 +2,15 @@
 // embedded-store.ts.
 import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import type { MemberConfig } from '../../cluster/flags/member-config.js';
-import { listReplacedData, listStagedData, restoreBackup } from '../../store/index.js';
+import type { MemberConfig } from '../../cluster/flags/member-config.ts';
+import { listReplacedData, listStagedData, restoreBackup } from '../../store/index.ts';
 import {
   blockOtherEtcds,
   claimedMessage,
   memberPathIn,
   storeFileIn,
   storeFileState,
-} from './embedded-store.js';
+} from './embedded-store.ts';
 
 /**
  * Also finishes a restore that was interrupted.

@@ -6,9 +6,9 @@
 // CAs up there on demand.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellQuote } from '../../runtime/shell/shell-quote.js';
-import { isStandalone } from '../process/own-command.js';
-import { testServerFlags } from '../../runtime/memory/v8-flags.js';
+import { shellQuote } from '../../runtime/shell/shell-quote.ts';
+import { isStandalone } from '../process/own-command.ts';
+import { testServerFlags } from '../../runtime/memory/v8-flags.ts';
 
 const systemCertDir = '/etc/ssl/certs';
 

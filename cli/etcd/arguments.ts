@@ -1,15 +1,15 @@
 // Reads flags as etcd does: from `-name` or `--name`, from ETCD_NAME variables, or from a YAML file
 // that replaces both. Command line and file are normalized to `--name` arguments for one parser.
-import { maxSettingsBytes, readInputFile } from '../../runtime/files/read-input.js';
-import { UsageError, envVariableName, withUsageError } from '../../runtime/options/flag-parser.js';
+import { maxSettingsBytes, readInputFile } from '../../runtime/files/read-input.ts';
+import { UsageError, envVariableName, withUsageError } from '../../runtime/options/flag-parser.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
-import { parseYamlDocument } from '../../apiserver/apimachinery/yaml/yaml.js';
-import { currentName } from './unsupported-flags.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { decodeText } from '../../apiserver/apimachinery/text-encoding.ts';
+import { parseYamlDocument } from '../../apiserver/apimachinery/yaml/yaml.ts';
+import { currentName } from './unsupported-flags.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,8 +1,8 @@
 // Maps cluster events to etcd's log lines. Events that etcd does not log use our own message.
-import { formatClusterEvent } from '../../cluster/server/raft-event-messages.js';
-import type { ClusterEvent, ClusterIdentity, MemberInfo } from '../../store/index.js';
-import type { LogFields } from './log.js';
-import type { LogLevel } from './settings.js';
+import { formatClusterEvent } from '../../cluster/server/raft-event-messages.ts';
+import type { ClusterEvent, ClusterIdentity, MemberInfo } from '../../store/index.ts';
+import type { LogFields } from './log.ts';
+import type { LogLevel } from './settings.ts';
 
 export interface ClusterLogLine {
   readonly level: LogLevel;

@@ -1,37 +1,37 @@
 // `frontdesk etcd` runs only the store, with etcd's flags, readiness line and exit codes. A script
 // named `etcd` that runs `frontdesk etcd "$@"` can replace etcd in test harnesses.
 import { join } from 'node:path';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { memberOptions } from '../../cluster/flags/member-options.js';
-import { isSecure } from '../../cluster/flags/parser/url-parsers.js';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { memberOptions } from '../../cluster/flags/member-options.ts';
+import { isSecure } from '../../cluster/flags/parser/url-parsers.ts';
 import {
   openClientListenerTls,
   type TlsReloadDeps,
-} from '../../cluster/server/certs/reload-listener-tls.js';
-import { logMessages } from '../../cluster/server/logger.js';
-import { openTransport } from '../../cluster/server/storage-backend/peer-transport.js';
-import { openMember, startEtcdApi, type Member } from '../../store/index.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
-import { markStartupComplete } from '../process/startup-complete.js';
-import { embeddedStoreVariable, hasEtcdVariables } from '../envtest/embedded-store.js';
-import { restoreEmbeddedStore } from '../envtest/restore-store.js';
-import { exitOnFailedOutput } from '../run-command.js';
-import { clusterLogLine } from './cluster-log.js';
-import { EtcdLog, type LogFields } from './log.js';
+} from '../../cluster/server/certs/reload-listener-tls.ts';
+import { logMessages } from '../../cluster/server/logger.ts';
+import { openTransport } from '../../cluster/server/storage-backend/peer-transport.ts';
+import { openMember, startEtcdApi, type Member } from '../../store/index.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { monitorEventLoopStalls } from '../../runtime/metrics/event-loop-monitor.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.ts';
+import { markStartupComplete } from '../process/startup-complete.ts';
+import { embeddedStoreVariable, hasEtcdVariables } from '../envtest/embedded-store.ts';
+import { restoreEmbeddedStore } from '../envtest/restore-store.ts';
+import { exitOnFailedOutput } from '../run-command.ts';
+import { clusterLogLine } from './cluster-log.ts';
+import { EtcdLog, type LogFields } from './log.ts';
 import {
   FlagError,
   hasFlagVariables,
   readSettings,
   type EtcdSettings,
   type LogSettings,
-} from './settings.js';
-import { versionText } from './version.js';
-import { createRepeatLimiter } from '../../runtime/concurrency/repeat-limiter.js';
-import { monitorMemory } from '../../runtime/memory/memory-monitor.js';
-import type { Memory } from '../../runtime/memory/memory.js';
+} from './settings.ts';
+import { versionText } from './version.ts';
+import { createRepeatLimiter } from '../../runtime/concurrency/repeat-limiter.ts';
+import { monitorMemory } from '../../runtime/memory/memory-monitor.ts';
+import type { Memory } from '../../runtime/memory/memory.ts';
 
 const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
@@ -39,7 +39,7 @@ export async function etcd(argv: readonly string[]): Promise<number> {
   const { env } = process;
   // Without such variables, main.ts has already run the placeholder.
   if (env[embeddedStoreVariable] === 'true' && hasEtcdVariables(env)) {
-    const { runEtcdPlaceholder } = await import('../envtest/etcd-placeholder.js');
+    const { runEtcdPlaceholder } = await import('../envtest/etcd-placeholder.ts');
     if ((await runEtcdPlaceholder(argv, hasFlagVariables(env))) === 'stopped') process.exit(0);
   }
   let settings: EtcdSettings | undefined;

@@ -1,18 +1,18 @@
 // The etcd flags that `frontdesk etcd` implements, with etcd's defaults. The store flags are shared
 // with `serve`. unsupported-flags.ts has the remaining flags of etcd 3.6.
-import { hourMs } from '../../runtime/time/time-units.js';
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
+import { hourMs } from '../../runtime/time/time-units.ts';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
 import {
   durationIn,
   integerIn,
   list,
   nonEmpty,
   oneOf,
-} from '../../cluster/flags/parser/value-parsers.js';
-import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
-import { bindUrls, nonEmptyBindUrls } from '../../cluster/flags/parser/url-parsers.js';
-import { tlsFlags } from './tls-flags.js';
-import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
+} from '../../cluster/flags/parser/value-parsers.ts';
+import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.ts';
+import { bindUrls, nonEmptyBindUrls } from '../../cluster/flags/parser/url-parsers.ts';
+import { tlsFlags } from './tls-flags.ts';
+import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
 
 const yearMs = 8760 * hourMs;
 

@@ -1,6 +1,6 @@
 // The logger of `frontdesk etcd`. It writes etcd's zap format, which test harnesses parse.
 import { closeSync, openSync, writeSync } from 'node:fs';
-import type { LogLevel, LogSettings } from './settings.js';
+import type { LogLevel, LogSettings } from './settings.ts';
 
 const levels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error', 'panic', 'fatal'];
 

@@ -7,8 +7,8 @@ import {
   envVariableName,
   type FlagValues,
   type Parsed,
-} from '../../runtime/options/flag-parser.js';
-import { checkTls, memberConfig, type MemberConfig } from '../../cluster/flags/member-config.js';
+} from '../../runtime/options/flag-parser.ts';
+import { checkTls, memberConfig, type MemberConfig } from '../../cluster/flags/member-config.ts';
 import {
   envPrefix,
   normalizeArgs,
@@ -16,11 +16,11 @@ import {
   unknownVariables,
   readConfigFileArgs,
   type Environment,
-} from './arguments.js';
-import { supportedFlags } from './flags.js';
-import { isIgnoredFlag, unsupportedFlags } from './unsupported-flags.js';
-import { withTlsLimits } from './tls-flags.js';
-import type { MemberOptions, EtcdApiOptions } from '../../store/index.js';
+} from './arguments.ts';
+import { supportedFlags } from './flags.ts';
+import { isIgnoredFlag, unsupportedFlags } from './unsupported-flags.ts';
+import { withTlsLimits } from './tls-flags.ts';
+import type { MemberOptions, EtcdApiOptions } from '../../store/index.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal';
 

@@ -1,15 +1,15 @@
 // The flags of `frontdesk etcd` that restrict TLS beyond chain validation: CRLs, allowed names,
 // cipher suites and protocol versions.
 import type { SecureVersion } from 'node:tls';
-import { cipherSuites } from '../../cluster/flags/cipher-suites.js';
+import { cipherSuites } from '../../cluster/flags/cipher-suites.ts';
 import {
   requireFlag,
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../runtime/options/flag-parser.js';
-import { list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import type { MemberConfig, TlsLimits } from '../../cluster/flags/member-config.js';
+} from '../../runtime/options/flag-parser.ts';
+import { list, oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import type { MemberConfig, TlsLimits } from '../../cluster/flags/member-config.ts';
 
 const fileFlag = (help: string) => ({
   value: 'FILE',

@@ -1,7 +1,7 @@
 // The etcd 3.6 flags that frontdesk does not implement, and the flag names of etcd 3.5. Harmless
 // flags are ignored. Discovery flags are rejected, because ignoring them would mislead the user.
-import type { Flag, FlagTable } from '../../runtime/options/flag-parser.js';
-import { rejectedFlag, ignoredFlag } from '../ignored-flags.js';
+import type { Flag, FlagTable } from '../../runtime/options/flag-parser.ts';
+import { rejectedFlag, ignoredFlag } from '../ignored-flags.ts';
 
 /** Maps each ignored flag to its value placeholder in --help. '' marks a boolean flag. */
 const ignoredFlags: Readonly<Record<string, string>> = {

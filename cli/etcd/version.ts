@@ -1,6 +1,6 @@
 // The output of `frontdesk etcd --version`. Harnesses and installers match `etcd Version: N.N.N`.
-import { etcdVersion } from '../../store/index.js';
-import { packageVersion } from '../../apiserver/paths.js';
+import { etcdVersion } from '../../store/index.ts';
+import { packageVersion } from '../../apiserver/paths.ts';
 
 export const versionText = (): string =>
   [

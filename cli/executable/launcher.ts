@@ -5,11 +5,11 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getAsset } from 'node:sea';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { userCacheDir } from '../../runtime/files/user-cache-dir.js';
-import { hideSecretArguments } from '../../runtime/process/hide-secret-arguments.js';
-import { ignoreDebugSignal } from '../../runtime/process/ignore-debug-signal.js';
-import { ensureUnpacked } from './unpack.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { userCacheDir } from '../../runtime/files/user-cache-dir.ts';
+import { hideSecretArguments } from '../../runtime/process/hide-secret-arguments.ts';
+import { ignoreDebugSignal } from '../../runtime/process/ignore-debug-signal.ts';
+import { ensureUnpacked } from './unpack.ts';
 
 function unpack(): string {
   const build = getAsset('build', 'utf8');

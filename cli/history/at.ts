@@ -1,13 +1,13 @@
 // `frontdesk at REVISION` prints shell commands that point kubectl at a read-only view of a past
 // revision. They select a temporary copy of the current kubeconfig, which has the /at/REVISION URL
 // and records the original $KUBECONFIG.
-import { formatAtCommand, shells, type Shell } from '../../runtime/shell/shells.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import type { ApiClient } from '../../client/api-client.js';
-import type { ClientConfig } from '../../client/transport/kubeconfig-loader.js';
-import { parseClientArguments, type ClientArguments } from '../client/flags.js';
-import { createClient, type ClientHost } from '../client/host.js';
-import { parsePointInTime, type PointInTime } from './parse-time.js';
+import { formatAtCommand, shells, type Shell } from '../../runtime/shell/shells.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import type { ClientConfig } from '../../client/transport/kubeconfig-loader.ts';
+import { parseClientArguments, type ClientArguments } from '../client/flags.ts';
+import { createClient, type ClientHost } from '../client/host.ts';
+import { parsePointInTime, type PointInTime } from './parse-time.ts';
 
 /** The extension that `at` adds to the kubeconfig's cluster entry. */
 interface AtExtension {

@@ -1,6 +1,6 @@
 // Records, for each value in an object, the change that last set it. The tree is built by replaying
 // the object's changes from the oldest. An unchanged value keeps its entry.
-import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
+import { membersOf } from '../../apiserver/apimachinery/json/diff.ts';
 import {
   fieldOwners,
   earliestOwner,
@@ -8,7 +8,7 @@ import {
   latestOwner,
   type FieldOwner,
   type KubernetesObject,
-} from './managers.js';
+} from './managers.ts';
 
 export interface BlameEntry {
   readonly revision: number;

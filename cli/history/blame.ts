@@ -1,17 +1,17 @@
 // `frontdesk blame KIND/NAME` prints an object as YAML, with the change that last set each line.
-import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
-import { toJson } from '../../apiserver/apimachinery/json/json.js';
-import { formatAtCommand } from '../../runtime/shell/shells.js';
-import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import { fitToLine, plainScreen } from '../output/screen.js';
-import { colorize } from '../output/colors.js';
-import { formatObjectName } from '../../client/rest-mapper.js';
-import { parseObjectArgs } from '../client/resource-args.js';
-import { readChanges } from './changes.js';
-import { localTime } from './local-time.js';
-import type { KubernetesObject } from './managers.js';
-import { updateBlame, initialBlame, type BlameEntry, type BlameNode } from './blame-index.js';
-import type { ClientHost } from '../client/host.js';
+import { membersOf } from '../../apiserver/apimachinery/json/diff.ts';
+import { toJson } from '../../apiserver/apimachinery/json/json.ts';
+import { formatAtCommand } from '../../runtime/shell/shells.ts';
+import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.ts';
+import { fitToLine, plainScreen } from '../output/screen.ts';
+import { colorize } from '../output/colors.ts';
+import { formatObjectName } from '../../client/rest-mapper.ts';
+import { parseObjectArgs } from '../client/resource-args.ts';
+import { readChanges } from './changes.ts';
+import { localTime } from './local-time.ts';
+import type { KubernetesObject } from './managers.ts';
+import { updateBlame, initialBlame, type BlameEntry, type BlameNode } from './blame-index.ts';
+import type { ClientHost } from '../client/host.ts';
 
 export async function blame(argv: readonly string[], host: ClientHost): Promise<number> {
   const args = await parseObjectArgs('blame', argv, host);

@@ -1,9 +1,9 @@
 // Reads an object's history from /inspect/v1/changes: first the state at the oldest retained
 // revision, then each change with the object before and after it.
-import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
-import { resourcePath } from '../../client/rest-mapper.js';
-import type { ObjectArgs } from '../client/resource-args.js';
-import { writersOf, type KubernetesObject } from './managers.js';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.ts';
+import { resourcePath } from '../../client/rest-mapper.ts';
+import type { ObjectArgs } from '../client/resource-args.ts';
+import { writersOf, type KubernetesObject } from './managers.ts';
 
 export interface Change {
   readonly revision: number;

@@ -1,16 +1,16 @@
 // `frontdesk log KIND/NAME` lists an object's changes, newest first, with the revision, time,
 // author and changed fields.
-import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.js';
-import { describeField } from '../output/field-diff.js';
-import { fitToLine, plainScreen } from '../output/screen.js';
-import { colorize } from '../output/colors.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { formatObjectName } from '../../client/rest-mapper.js';
-import { parseObjectArgs } from '../client/resource-args.js';
-import { readChanges, type HistoryStart, type Change } from './changes.js';
-import { lastWriterOf, type KubernetesObject } from './managers.js';
-import { localTime } from './local-time.js';
-import type { ClientHost } from '../client/host.js';
+import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.ts';
+import { describeField } from '../output/field-diff.ts';
+import { fitToLine, plainScreen } from '../output/screen.ts';
+import { colorize } from '../output/colors.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { formatObjectName } from '../../client/rest-mapper.ts';
+import { parseObjectArgs } from '../client/resource-args.ts';
+import { readChanges, type HistoryStart, type Change } from './changes.ts';
+import { lastWriterOf, type KubernetesObject } from './managers.ts';
+import { localTime } from './local-time.ts';
+import type { ClientHost } from '../client/host.ts';
 
 const maxFields = 100;
 

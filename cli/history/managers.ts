@@ -1,9 +1,9 @@
 // Attributes changes and fields to field managers, using managedFields. Timestamps have a
 // resolution of one second, so two writes by one manager within a second may leave the entry
 // unchanged.
-import { parseTrustedJson, stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { compareUtf8 } from '../../apiserver/apimachinery/utf8-compare.js';
+import { parseTrustedJson, stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { compareUtf8 } from '../../apiserver/apimachinery/utf8-compare.ts';
 
 const secondLength = '2026-01-02T03:04:05'.length;
 

@@ -1,8 +1,8 @@
 // Parses the argument of `frontdesk at`: a revision (1234), an age (10m, 1h30m), a time of day
 // (14:30, 14:30:05), a full date and time, or `now`.
-import { dayMs } from '../../runtime/time/time-units.js';
-import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+import { dayMs } from '../../runtime/time/time-units.ts';
+import { parseGoDuration } from '../../apiserver/apimachinery/duration.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 
 export type PointInTime =
   | { readonly type: 'now' }

@@ -6,19 +6,19 @@ import {
   UsageError,
   type Config,
   type ProcessConfig,
-} from '../../cluster/flags/config.js';
+} from '../../cluster/flags/config.ts';
 import {
   parseArguments,
   valuesOf,
   type Flag,
   type FlagTable,
-} from '../../runtime/options/flag-parser.js';
-import { admissionPlugins, boolean, list } from '../../cluster/flags/parser/value-parsers.js';
-import { processFlags } from '../../cluster/flags/process-flags.js';
-import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
-import { unsupportedFlags, warnedFlags } from './unsupported-flags.js';
-import { parseRelease } from '../../apiserver/releases/release.js';
-import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.js';
+} from '../../runtime/options/flag-parser.ts';
+import { admissionPlugins, boolean, list } from '../../cluster/flags/parser/value-parsers.ts';
+import { processFlags } from '../../cluster/flags/process-flags.ts';
+import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.ts';
+import { unsupportedFlags, warnedFlags } from './unsupported-flags.ts';
+import { parseRelease } from '../../apiserver/releases/release.ts';
+import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.ts';
 
 /**
  * Flags of `serve` that kube-apiserver lacks: store, data directory, console and webhook routing.

@@ -2,16 +2,16 @@
 // flags and exit codes and without a data directory. A wrapper script, such as the one that
 // `envtest-assets` writes, can replace kube-apiserver in test harnesses.
 import assert from 'node:assert/strict';
-import { UsageError, type Config, type ProcessConfig } from '../../cluster/flags/config.js';
-import { fillCertDir } from '../../cluster/server/certs/cert-dir.js';
-import type { RunningServer } from '../../cluster/server/server.js';
-import { defaultRelease } from '../../apiserver/releases/release.js';
-import { StoreClaim } from '../envtest/claim-store.js';
-import { embeddedStoreVariable } from '../envtest/embedded-store.js';
-import { logLine } from '../output/stderr-log.js';
-import { exitOnFailedOutput } from '../run-command.js';
-import { readConfig } from './flags.js';
-import { releaseFromEnvironment } from '../../cluster/flags/runtime-config.js';
+import { UsageError, type Config, type ProcessConfig } from '../../cluster/flags/config.ts';
+import { fillCertDir } from '../../cluster/server/certs/cert-dir.ts';
+import type { RunningServer } from '../../cluster/server/server.ts';
+import { defaultRelease } from '../../apiserver/releases/release.ts';
+import { StoreClaim } from '../envtest/claim-store.ts';
+import { embeddedStoreVariable } from '../envtest/embedded-store.ts';
+import { logLine } from '../output/stderr-log.ts';
+import { exitOnFailedOutput } from '../run-command.ts';
+import { readConfig } from './flags.ts';
+import { releaseFromEnvironment } from '../../cluster/flags/runtime-config.ts';
 
 export async function kubeApiserver(argv: readonly string[]): Promise<number> {
   try {
@@ -23,7 +23,7 @@ export async function kubeApiserver(argv: readonly string[]): Promise<number> {
     }
     const config = readConfig(argv, process.env);
     // The import is deferred so that flag errors are reported without loading the server.
-    const { run } = await import('../commands/serve.js');
+    const { run } = await import('../commands/serve.ts');
     await fillCertDir(config);
     const mayEmbed = process.env[embeddedStoreVariable] === 'true';
     const claim = mayEmbed && config.etcd ? await StoreClaim.request(config.etcd) : undefined;
@@ -39,7 +39,7 @@ async function runWithEmbeddedStore(
   config: Config & ProcessConfig,
   claim: StoreClaim,
 ): Promise<number> {
-  const { run } = await import('../commands/serve.js');
+  const { run } = await import('../commands/serve.ts');
   const embeddedConfig = { ...config, etcd: undefined, inMemory: true };
   let failureCode: number | undefined;
   const beforeReady = (

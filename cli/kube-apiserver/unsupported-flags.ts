@@ -1,9 +1,9 @@
 // The kube-apiserver 1.36 flags that frontdesk does not implement. One is rejected if a test could
 // pass wrongly without it. The others are ignored, with a warning if a client could notice. An
 // implemented flag of the same name overrides its entry here.
-import { boolean, durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import type { Flag, FlagTable } from '../../runtime/options/flag-parser.js';
-import { restrictedFlag, rejectedFlag, ignoredFlag } from '../ignored-flags.js';
+import { boolean, durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import type { Flag, FlagTable } from '../../runtime/options/flag-parser.ts';
+import { restrictedFlag, rejectedFlag, ignoredFlag } from '../ignored-flags.ts';
 
 const ignoredSwitches = `
   shutdown-send-retry-after watch-cache permit-address-sharing permit-port-sharing

@@ -1,12 +1,12 @@
 // Sets up the situation of a challenge, as a client of the cluster in the learner's directory.
-import { ServerError, type ApiClient } from '../../client/api-client.js';
-import type { ControlCommand } from '../../console/events.js';
+import { ServerError, type ApiClient } from '../../client/api-client.ts';
+import type { ControlCommand } from '../../console/events.ts';
 import {
   incrementIntervalMs,
   type Counter,
   type ObjectRef,
   type SetupAction,
-} from '../../console/lessons/challenges/challenge.js';
+} from '../../console/lessons/challenges/challenge.ts';
 
 /** What the subcommands of `frontdesk learn` need besides an API client. */
 export interface LearnDeps {

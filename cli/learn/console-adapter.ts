@@ -1,10 +1,10 @@
 // Lets the console kill, pause, restart, read from and restore the member processes.
-import type { MemberProcesses } from '../../console/member-link.js';
-import { ConsoleRequestError } from '../../console/control-commands.js';
-import type { KeyValueStore } from '../../store/index.js';
-import type { MemberProcess } from './member-process.js';
-import { restoreAll } from './restore.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
+import type { MemberProcesses } from '../../console/member-link.ts';
+import { ConsoleRequestError } from '../../console/control-commands.ts';
+import type { KeyValueStore } from '../../store/index.ts';
+import type { MemberProcess } from './member-process.ts';
+import { restoreAll } from './restore.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
 
 function reportFailure(error: unknown): void {
   process.stderr.write(`frontdesk: ${errorMessage(error)}\n`);

@@ -4,8 +4,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { request, type IncomingMessage } from 'node:http';
 import { dirname, join, resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { ControlCommand } from '../../console/events.js';
-import { snapshot } from '../commands/snapshot.js';
+import type { ControlCommand } from '../../console/events.ts';
+import { snapshot } from '../commands/snapshot.ts';
 
 interface ConsoleAddress {
   readonly url: string;

@@ -1,15 +1,15 @@
 // Subcommands such as `frontdesk learn kill leader`, which send a control command to the console.
-import { UsageError } from '../../runtime/options/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 import {
   breakpoints,
   storageActions,
   type Fault,
   type ControlCommand,
   type StorageAction,
-} from '../../console/events.js';
-import { connect, createClient, type ClientHost } from '../client/host.js';
-import { challenges } from '../../console/lessons/challenges/challenges.js';
-import { ChallengeSetup, type LearnDeps } from './challenge-setup.js';
+} from '../../console/events.ts';
+import { connect, createClient, type ClientHost } from '../client/host.ts';
+import { challenges } from '../../console/lessons/challenges/challenges.ts';
+import { ChallengeSetup, type LearnDeps } from './challenge-setup.ts';
 
 const faultCommand =
   (kind: Fault) =>

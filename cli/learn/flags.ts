@@ -1,6 +1,6 @@
 // The flags of `frontdesk learn`.
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
-import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
+import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.ts';
 
 export const learnFlags = {
   members: {

@@ -4,35 +4,35 @@ import { existsSync, rmSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { ConsoleServer } from '../../console/console-server.js';
-import { UsageError } from '../../cluster/flags/config.js';
-import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { parseArguments, requireFlag } from '../../runtime/options/flag-parser.js';
-import { connectEtcd, ensureDirectory, type KeyValueStore } from '../../store/index.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.js';
-import { learnFlags } from './flags.js';
-import { createProcessControl } from './console-adapter.js';
-import { freePorts } from '../../runtime/net/free-ports.js';
-import { startTcpProxy } from './tcp-proxy.js';
-import { isStandalone } from '../process/own-command.js';
-import { MemberPortInUseError, MemberProcess, type MemberAddresses } from './member-process.js';
-import { createLocalHost } from '../client/local-host.js';
+import { ConsoleServer } from '../../console/console-server.ts';
+import { UsageError } from '../../cluster/flags/config.ts';
+import { terminalShell } from '../../runtime/shell/terminal-shell.ts';
+import { parseArguments, requireFlag } from '../../runtime/options/flag-parser.ts';
+import { connectEtcd, ensureDirectory, type KeyValueStore } from '../../store/index.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.ts';
+import { learnFlags } from './flags.ts';
+import { createProcessControl } from './console-adapter.ts';
+import { freePorts } from '../../runtime/net/free-ports.ts';
+import { startTcpProxy } from './tcp-proxy.ts';
+import { isStandalone } from '../process/own-command.ts';
+import { MemberPortInUseError, MemberProcess, type MemberAddresses } from './member-process.ts';
+import { createLocalHost } from '../client/local-host.ts';
 import {
   readServerUrl,
   saveSnapshot,
   sendToConsole,
   writeConsoleAddress,
-} from './console-address.js';
-import { runControlCommand } from './control-commands.js';
-import type { ListedMember, MemberState } from '../../console/events.js';
-import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
-import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
-import { protectStdout } from '../../runtime/files/protect-secret.js';
+} from './console-address.ts';
+import { runControlCommand } from './control-commands.ts';
+import type { ListedMember, MemberState } from '../../console/events.ts';
+import { formatEncryptionConfig } from '../../console/lessons/encryption-config.ts';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
+import { protectStdout } from '../../runtime/files/protect-secret.ts';
 import {
   checkReplaceable,
   withUserEntries,
-} from '../../cluster/server/certs/replaceable-kubeconfig.js';
+} from '../../cluster/server/certs/replaceable-kubeconfig.ts';
 
 const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;

@@ -9,10 +9,10 @@ import {
   lastingCommands,
   type MemberControlCommand,
   type MemberLink,
-} from '../../console/member-link.js';
-import type { ConsoleEvent, ListedMember, MemberState } from '../../console/events.js';
-import type { FromMember, ToMember } from '../process/ipc.js';
-import { frontdeskCommand } from '../process/own-command.js';
+} from '../../console/member-link.ts';
+import type { ConsoleEvent, ListedMember, MemberState } from '../../console/events.ts';
+import type { FromMember, ToMember } from '../process/ipc.ts';
+import { frontdeskCommand } from '../process/own-command.ts';
 
 export interface MemberAddresses {
   readonly name: string;

@@ -2,17 +2,17 @@
 // existing kubeconfigs keep working. docs/guides/back-up-and-restore.md describes `frontdesk recover`.
 import { readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
 import {
   replaceMemberDir,
   restoreBackup,
   statusOfBackup,
   withDataDirLock,
   type KeyValueStore,
-} from '../../store/index.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import type { MemberProcess } from './member-process.js';
-import type { RestoreResult } from '../../console/member-link.js';
+} from '../../store/index.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import type { MemberProcess } from './member-process.ts';
+import type { RestoreResult } from '../../console/member-link.ts';
 
 /** New revisions start beyond all issued ones, so that no client sees a revision number reused. */
 const revisionMargin = 1000;

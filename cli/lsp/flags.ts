@@ -1,6 +1,6 @@
 // The flags and the help of `frontdesk lsp`. They have their own file so that help loads no rules.
-import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
-import type { CommandHelp } from '../command.js';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import type { CommandHelp } from '../command.ts';
 
 export const lspFlags = {
   untrusted: switchFlag(

@@ -25,19 +25,19 @@ import {
   type InitializeResult,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { fallBackOnError } from '../../checkers/fall-back-on-error.js';
-import { isInside } from '../../checkers/repository/files/root.js';
-import { realPathOf } from '../../checkers/validate/survey.js';
-import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
+import { fallBackOnError } from '../../checkers/fall-back-on-error.ts';
+import { isInside } from '../../checkers/repository/files/root.ts';
+import { realPathOf } from '../../checkers/validate/survey.ts';
+import type { FileReport } from '../../checkers/validate/workspace/file-report.ts';
 import {
   Workspace,
   type OpenFile,
   type WorkspaceOptions,
-} from '../../checkers/validate/workspace/workspace.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { CheckQueue } from './check-queue.js';
-import { listCodeActions } from './protocol-types.js';
-import { Results, type CheckedDocument } from './results.js';
+} from '../../checkers/validate/workspace/workspace.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { CheckQueue } from './check-queue.ts';
+import { listCodeActions } from './protocol-types.ts';
+import { Results, type CheckedDocument } from './results.ts';
 
 export interface LanguageServerOptions extends WorkspaceOptions {
   /** The pause in typing after which a document is checked. */

@@ -1,8 +1,8 @@
 // `frontdesk lsp` runs the language server on standard input and output.
-import { parseArguments, UsageError } from '../../runtime/options/flag-parser.js';
-import { lspFlags } from './flags.js';
-import { LanguageServer } from './language-server.js';
-import { tuneV8 } from '../../runtime/memory/v8-flags.js';
+import { parseArguments, UsageError } from '../../runtime/options/flag-parser.ts';
+import { lspFlags } from './flags.ts';
+import { LanguageServer } from './language-server.ts';
+import { tuneV8 } from '../../runtime/memory/v8-flags.ts';
 
 const processIdFlag = '--clientProcessId';
 

@@ -8,14 +8,14 @@ import {
   type Diagnostic as ProtocolDiagnostic,
   type Position,
 } from 'vscode-languageserver/node';
-import type { Diagnostic } from '../../checkers/validate/types.js';
+import type { Diagnostic } from '../../checkers/validate/types.ts';
 import type {
   FileReport,
   EditorDiagnostic,
-} from '../../checkers/validate/workspace/file-report.js';
-import { diagnosticCodes } from '../../client/diagnostics/codes.js';
-import { describeDiagnostic } from '../../client/diagnostics/render.js';
-import { printable } from '../../runtime/text/sanitize.js';
+} from '../../checkers/validate/workspace/file-report.ts';
+import { diagnosticCodes } from '../../client/diagnostics/codes.ts';
+import { describeDiagnostic } from '../../client/diagnostics/render.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
 
 const toRange = (line: number, column: number, endLine: number, endColumn: number): Range =>
   Range.create(line - 1, column - 1, endLine - 1, endColumn - 1);

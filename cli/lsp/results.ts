@@ -6,11 +6,11 @@ import {
   type Connection,
   type Diagnostic as ProtocolDiagnostic,
 } from 'vscode-languageserver/node';
-import type { Diagnostic } from '../../checkers/validate/types.js';
-import type { FileReport } from '../../checkers/validate/workspace/file-report.js';
-import { append, uniqueBy } from '../../runtime/collections/collections.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { listNotes, toDescribedDiagnostic, toProtocolDiagnostic } from './protocol-types.js';
+import type { Diagnostic } from '../../checkers/validate/types.ts';
+import type { FileReport } from '../../checkers/validate/workspace/file-report.ts';
+import { append, uniqueBy } from '../../runtime/collections/collections.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { listNotes, toDescribedDiagnostic, toProtocolDiagnostic } from './protocol-types.ts';
 
 export interface CheckedDocument {
   readonly uri: string;

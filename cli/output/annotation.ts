@@ -1,5 +1,5 @@
 // What the SARIF and GitHub writers need to know about a finding of any checker.
-import type { Severity } from '../../checkers/report.js';
+import type { Severity } from '../../checkers/report.ts';
 
 export interface Annotation {
   readonly rule: string;

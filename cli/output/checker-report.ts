@@ -1,5 +1,5 @@
 // The text of the sections that the reports of `try` and `test-controller` share.
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   describeObject,
   describeSource,
@@ -7,10 +7,10 @@ import {
   type Note,
   type Severity,
   type Source,
-} from '../../checkers/report.js';
-import { append } from '../../runtime/collections/collections.js';
-import { invisibleCharacters, printable } from '../../runtime/text/sanitize.js';
-import { colorize } from './colors.js';
+} from '../../checkers/report.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { invisibleCharacters, printable } from '../../runtime/text/sanitize.ts';
+import { colorize } from './colors.ts';
 
 const colors = { error: 'delete', warning: 'update', note: 'quiet' } as const;
 

@@ -1,5 +1,5 @@
 // Terminal colors.
-import { stdoutScreen } from './screen.js';
+import { stdoutScreen } from './screen.ts';
 
 /** SGR codes (ECMA-48). */
 const colors = { create: 32, update: 33, delete: 31, quiet: 2 } as const;

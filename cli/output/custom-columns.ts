@@ -1,10 +1,10 @@
 // `-o custom-columns=HEADER:PATH,...` builds a table from the fields of objects.
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { formatResult, JsonPathError } from '../../apiserver/crd/json-path.js';
-import { sortedEntries } from '../../apiserver/patch/managed-fields/go-format.js';
-import { parseFieldPath } from './json-path-template.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import type { Table } from './table.js';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { formatResult, JsonPathError } from '../../apiserver/crd/json-path.ts';
+import { sortedEntries } from '../../apiserver/patch/managed-fields/go-format.ts';
+import { parseFieldPath } from './json-path-template.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import type { Table } from './table.ts';
 
 export type CustomColumns = (objects: readonly Json[]) => Table;
 

@@ -6,23 +6,23 @@ import {
   getString,
   getStringMap,
   isEmpty,
-} from '../../apiserver/apimachinery/field-accessors.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import { formatAge } from '../../apiserver/kinds/columns/duration.js';
-import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { compareAscending } from '../../runtime/collections/compare.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import type { Dependents } from '../client/dependents.js';
-import type { RelatedTable } from '../client/related-objects.js';
-import { hiddenValue, isSecret } from '../client/secret-mask.js';
-import { sortedEntries } from '../../apiserver/patch/managed-fields/go-format.js';
-import { formatColumns } from './table.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.ts';
+import { formatAge } from '../../apiserver/kinds/columns/duration.ts';
+import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.ts';
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import type { Dependents } from '../client/dependents.ts';
+import type { RelatedTable } from '../client/related-objects.ts';
+import { hiddenValue, isSecret } from '../client/secret-mask.ts';
+import { sortedEntries } from '../../apiserver/patch/managed-fields/go-format.ts';
+import { formatColumns } from './table.ts';
 
 export interface DescriptionSource {
   readonly object: KubeObject;

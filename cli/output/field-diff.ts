@@ -1,6 +1,6 @@
 // Formats a changed field on one line: `spec.replicas: 1 → 2`, `+data.color: "red"`, `-data.color`.
-import type { ChangedField } from '../../apiserver/apimachinery/json/diff.js';
-import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
+import type { ChangedField } from '../../apiserver/apimachinery/json/diff.ts';
+import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.ts';
 
 const maxValueLength = 60;
 

@@ -1,7 +1,7 @@
 // Formats findings as annotations of GitHub Actions:
 // https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
-import { printable, showInvisible } from '../../runtime/text/sanitize.js';
-import type { Annotation } from './annotation.js';
+import { printable, showInvisible } from '../../runtime/text/sanitize.ts';
+import type { Annotation } from './annotation.ts';
 
 const commands = { error: 'error', warning: 'warning', note: 'notice' } as const;
 

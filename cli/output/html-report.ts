@@ -1,9 +1,9 @@
 // The parts that the HTML reports of `try` and `test-controller` share.
-import { describeObject, type Note } from '../../checkers/report.js';
-import { writeReportFile } from '../../cluster/server/report-file.js';
-import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
-import { buildReport, renderReport, type ReportInput } from '../../console/report/build-report.js';
-import type { ReportFinding } from '../../console/report/report-types.js';
+import { describeObject, type Note } from '../../checkers/report.ts';
+import { writeReportFile } from '../../cluster/server/report-file.ts';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.ts';
+import { buildReport, renderReport, type ReportInput } from '../../console/report/build-report.ts';
+import type { ReportFinding } from '../../console/report/report-types.ts';
 
 export const formatCommand = (name: string, argv: readonly string[]): string =>
   ['frontdesk', name, ...argv.map(quoteArgument)].join(' ');

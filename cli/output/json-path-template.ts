@@ -1,15 +1,15 @@
 // The JSONPath templates of `-o jsonpath`, and the single paths of `-o custom-columns` and
 // `--sort-by` (https://kubernetes.io/docs/reference/kubectl/jsonpath/).
-import type { Json } from '../../apiserver/apimachinery/kube-object.js';
-import { parseAction, parsePath, type Path } from '../../apiserver/crd/json-path-parser.js';
+import type { Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { parseAction, parsePath, type Path } from '../../apiserver/crd/json-path-parser.ts';
 import {
   compilePath,
   formatResult,
   JsonPathBudget,
   JsonPathError,
   unknownWordError,
-} from '../../apiserver/crd/json-path.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+} from '../../apiserver/crd/json-path.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 
 export type FieldPath = (root: Json) => Json[];
 export type Template = (root: Json) => string;

@@ -1,6 +1,6 @@
 // Shows on a terminal what a long run is doing, in one line that is erased at the end.
-import { systemClock, type Clock } from '../../runtime/time/clock.js';
-import { fitToLine, screenOf } from './screen.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { fitToLine, screenOf } from './screen.ts';
 
 const delayMs = 1000;
 const intervalMs = 100;

@@ -1,8 +1,8 @@
 // The flag --report of `try` and `test-controller`.
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { fileFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
-import { resolveDestination } from '../../runtime/files/write-output.js';
+import { fileFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { nonEmpty } from '../../cluster/flags/parser/value-parsers.ts';
+import { resolveDestination } from '../../runtime/files/write-output.ts';
 
 export const reportFlag = {
   ...fileFlag(

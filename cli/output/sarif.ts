@@ -1,9 +1,9 @@
 // Formats findings as SARIF 2.1.0, in the subset that GitHub's code scanning reads:
 // https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/sarif-v2.1.0-errata01-os-complete.html
 import { createHash } from 'node:crypto';
-import { showInvisible } from '../../runtime/text/sanitize.js';
-import { formatJson } from './checker-report.js';
-import type { Annotation } from './annotation.js';
+import { showInvisible } from '../../runtime/text/sanitize.ts';
+import { formatJson } from './checker-report.ts';
+import type { Annotation } from './annotation.ts';
 
 const schemaUrl =
   'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json';

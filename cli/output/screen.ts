@@ -1,5 +1,5 @@
 // Describes the terminal, file or pipe that receives a command's output.
-import { printable } from '../../runtime/text/sanitize.js';
+import { printable } from '../../runtime/text/sanitize.ts';
 
 export interface Screen {
   readonly isTerminal: boolean;

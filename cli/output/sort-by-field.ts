@@ -1,6 +1,6 @@
 // Sorts objects by the field that `--sort-by` names. Quantities are compared by their value.
-import type { Json } from '../../apiserver/apimachinery/kube-object.js';
-import { compareQuantities, parseQuantity } from '../../apiserver/apimachinery/quantity.js';
+import type { Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { compareQuantities, parseQuantity } from '../../apiserver/apimachinery/quantity.ts';
 
 /** Items without the field come first. Throws if no item has it, which suggests a mistyped path. */
 export function sortByField<T>(items: readonly T[], fieldOf: (item: T) => Json | undefined): T[] {

@@ -1,8 +1,8 @@
 // The log of a standalone server, on stderr: JSON lines, and cluster events in plain text.
-import { formatClusterEvent } from '../../cluster/server/raft-event-messages.js';
-import { createLogger, type Log } from '../../cluster/server/logger.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import type { ClusterEvent } from '../../store/index.js';
+import { formatClusterEvent } from '../../cluster/server/raft-event-messages.ts';
+import { createLogger, type Log } from '../../cluster/server/logger.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import type { ClusterEvent } from '../../store/index.ts';
 
 export const logLine: Log = createLogger((line) => {
   process.stderr.write(`${JSON.stringify(line)}\n`);

@@ -1,7 +1,7 @@
 // Formats the summary of a store's keys for `frontdesk inspect` and `frontdesk open`.
-import { formatBinaryBytes } from '../../runtime/text/format-bytes.js';
-import type { KeySummary } from '../../apiserver/storage/key-summary.js';
-import { printable } from '../../runtime/text/sanitize.js';
+import { formatBinaryBytes } from '../../runtime/text/format-bytes.ts';
+import type { KeySummary } from '../../apiserver/storage/key-summary.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
 
 export function summaryText({ revision, prefixes, largest }: KeySummary): string {
   const count = prefixes.reduce((sum, it) => sum + it.count, 0);

@@ -1,8 +1,8 @@
 // Prints meta.k8s.io Tables in columns, as kubectl does. The rows of a watch keep the column widths
 // of the rows before them.
-import { alignColumns, measureColumns } from '../../runtime/text/columns.js';
-import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
-import { printable } from '../../runtime/text/sanitize.js';
+import { alignColumns, measureColumns } from '../../runtime/text/columns.ts';
+import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
 
 export interface Table {
   readonly columnDefinitions: readonly { readonly name: string; readonly priority: number }[];

@@ -1,7 +1,7 @@
 // Chooses the bundle that runs a command line. scripts/build-cjs.mjs builds them. The time to load
 // a bundle grows with its size, so the commands that end soonest have smaller ones.
-import { argumentsRequest, asksForHelp, splitCommand } from '../command-name.js';
-import type { Command } from '../command.js';
+import { argumentsRequest, asksForHelp, splitCommand } from '../command-name.ts';
+import type { Command } from '../command.ts';
 
 /** The part of the command table that the choice needs. */
 export type CommandBundles = Readonly<Record<string, Pick<Command, 'bundle'>>>;

@@ -1,5 +1,5 @@
 // Turns the signals that end a command into an AbortSignal, so that the command can clean up.
-import { exitCodeFor, Interruption } from '../../checkers/command.js';
+import { exitCodeFor, Interruption } from '../../checkers/command.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 

@@ -1,7 +1,7 @@
 // The IPC protocol between `frontdesk learn` and its members. A server that was started with an IPC
 // channel streams console events to its parent and accepts control commands from it.
-import type { MemberLink, MemberControlCommand } from '../../console/member-link.js';
-import type { ConsoleEvent } from '../../console/events.js';
+import type { MemberLink, MemberControlCommand } from '../../console/member-link.ts';
+import type { ConsoleEvent } from '../../console/events.ts';
 
 export type ToMember =
   | { readonly type: 'follow' }

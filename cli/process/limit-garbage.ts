@@ -1,8 +1,8 @@
 // Keeps a command that streams a large file small. By itself, V8 lets more than 100 MB of dead
 // buffers and young objects accumulate.
 import { getHeapStatistics } from 'node:v8';
-import type { Clock } from '../../runtime/time/clock.js';
-import { exposeCollector, tuneV8 } from '../../runtime/memory/v8-flags.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { exposeCollector, tuneV8 } from '../../runtime/memory/v8-flags.ts';
 
 const maxGarbageBytes = 8 << 20;
 /** A measurement takes longer than reading a page. */

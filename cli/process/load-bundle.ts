@@ -1,16 +1,16 @@
 // Loads the single-file bundle that runs a command. Compiling it would take much of the startup time,
 // so V8's code cache is saved.
 import { fileURLToPath } from 'node:url';
-import { isServerCommand } from '../command-name.js';
+import { isServerCommand } from '../command-name.ts';
 import {
   cachePathFor,
   cpuMsSince,
   minWorkMs,
   runScript,
   type ScriptRun,
-} from '../../runtime/process/v8-code-cache.js';
-import type { program, startupComplete } from '../program.js';
-import { chooseBundle, type CommandBundles } from './choose-bundle.js';
+} from '../../runtime/process/v8-code-cache.ts';
+import type { program, startupComplete } from '../program.ts';
+import { chooseBundle, type CommandBundles } from './choose-bundle.ts';
 
 /**
  * scripts/build-cjs.mjs defines this from the command table, because importing the table would add

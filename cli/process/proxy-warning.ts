@@ -1,6 +1,6 @@
-import type { Log } from '../../cluster/server/logger.js';
-import { chooseProxy } from '../../runtime/net/proxy.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
+import type { Log } from '../../cluster/server/logger.ts';
+import { chooseProxy } from '../../runtime/net/proxy.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
 
 /** Most servers never connect to the outside, so an unusable HTTPS_PROXY must not stop the start. */
 export function warnIfProxyIsUnusable(log: Log, env = process.env): void {

@@ -1,9 +1,9 @@
 // Shutdown triggers of a server process, and the handling of uncaught errors.
 import { Socket } from 'node:net';
-import { UsageError, type ExitWith } from '../../cluster/flags/config.js';
-import { logLine } from '../output/stderr-log.js';
-import { areAllRunning, findAncestorPids } from './parent-pids.js';
-import { isMemoryMonitorWarning } from '../../runtime/memory/process-memory.js';
+import { UsageError, type ExitWith } from '../../cluster/flags/config.ts';
+import { logLine } from '../output/stderr-log.ts';
+import { areAllRunning, findAncestorPids } from './parent-pids.ts';
+import { isMemoryMonitorWarning } from '../../runtime/memory/process-memory.ts';
 
 /**
  * npm forwards the Ctrl-C that the terminal also sends directly. Signals this close count as one.

@@ -4,8 +4,8 @@ import {
   getObjects,
   getOptionalInt,
   getString,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 
 export interface Progress {
   readonly isDone: boolean;

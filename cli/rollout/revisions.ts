@@ -1,12 +1,12 @@
 // The revisions of a workload. A Deployment keeps them in ReplicaSets, and a DaemonSet or a
 // StatefulSet in ControllerRevisions.
-import { getInt, getObject, valueAt } from '../../apiserver/apimachinery/field-accessors.js';
-import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
-import type { Json, JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.js';
-import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { readList } from '../client/objects.js';
+import { getInt, getObject, valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { Json, JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.ts';
+import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { readList } from '../client/objects.ts';
 
 export interface Revision {
   readonly number: number;

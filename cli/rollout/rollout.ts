@@ -1,25 +1,25 @@
 // frontdesk rollout status, history, undo and restart.
-import { getBool, getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import type { ApiClient } from '../../client/api-client.js';
-import { formatObjectName } from '../../client/rest-mapper.js';
-import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { integerIn } from '../../cluster/flags/parser/value-parsers.js';
-import type { Flag, FlagTable, FlagValues } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import type { ClientHost } from '../client/host.js';
-import { noteMissingControllers, withControllersNote } from '../client/missing-controllers.js';
-import { deadlineAfter, followTarget } from '../client/objects.js';
-import { chooseSubcommand } from '../client/subcommand.js';
-import { createReadPlanner, type Target } from '../client/targets.js';
-import { commonFlags, fileFlags, namespacedFlags, timeoutFlag } from '../client/write-flags.js';
-import { readObject, Writer } from '../client/writer.js';
-import { formatValue } from '../commands/inspect-format.js';
-import { progressByKind } from './progress.js';
-import { createRollbackPatch, readRevisions, revisionNumberOf } from './revisions.js';
+import { getBool, getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { formatObjectName } from '../../client/rest-mapper.ts';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { integerIn } from '../../cluster/flags/parser/value-parsers.ts';
+import type { Flag, FlagTable, FlagValues } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
+import type { ClientHost } from '../client/host.ts';
+import { noteMissingControllers, withControllersNote } from '../client/missing-controllers.ts';
+import { deadlineAfter, followTarget } from '../client/objects.ts';
+import { chooseSubcommand } from '../client/subcommand.ts';
+import { createReadPlanner, type Target } from '../client/targets.ts';
+import { commonFlags, fileFlags, namespacedFlags, timeoutFlag } from '../client/write-flags.ts';
+import { readObject, Writer } from '../client/writer.ts';
+import { formatValue } from '../commands/inspect-format.ts';
+import { progressByKind } from './progress.ts';
+import { createRollbackPatch, readRevisions, revisionNumberOf } from './revisions.ts';
 
 const workloadFlags = { ...namespacedFlags, ...fileFlags, selector: clientFlags.selector };
 

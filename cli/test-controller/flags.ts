@@ -1,8 +1,8 @@
 // The flags of `frontdesk test-controller`: those of its options, and those that select the output.
-import { flagsOf } from '../../checkers/option-table.js';
-import { optionTable } from '../../checkers/test-controller/input/options.js';
-import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { reportFlag } from '../output/report-flag.js';
+import { flagsOf } from '../../checkers/option-table.ts';
+import { optionTable } from '../../checkers/test-controller/input/options.ts';
+import { oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import { reportFlag } from '../output/report-flag.ts';
 
 export const testControllerFlags = {
   ...flagsOf(optionTable),

@@ -1,5 +1,5 @@
 // The text of `frontdesk test-controller --help`, apart from its flags.
-import type { CommandHelp } from '../command.js';
+import type { CommandHelp } from '../command.ts';
 
 const details = `It runs COMMAND through the samples without faults, and then once for each fault, each time in a new
 cluster. In a kubebuilder project, start with:

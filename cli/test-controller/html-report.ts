@@ -1,17 +1,17 @@
 // The HTML form of a sweep's report: a grid of steps and faults, and for each finding the faulty run
 // beside a clean one.
-import { allFaults } from '../../checkers/test-controller/faults/catalog.js';
-import type { SweepRun, TestControllerReport } from '../../checkers/test-controller/model/types.js';
-import type { EndedRun } from '../../checkers/test-controller/run/run-pool.js';
-import { cleanRunId } from '../../checkers/test-controller/run/settings.js';
-import type { Recording } from '../../console/report/recording.js';
+import { allFaults } from '../../checkers/test-controller/faults/catalog.ts';
+import type { SweepRun, TestControllerReport } from '../../checkers/test-controller/model/types.ts';
+import type { EndedRun } from '../../checkers/test-controller/run/run-pool.ts';
+import { cleanRunId } from '../../checkers/test-controller/run/settings.ts';
+import type { Recording } from '../../console/report/recording.ts';
 import type {
   HoldPurpose,
   Outcome,
   ReportFinding,
   ResultGrid,
-} from '../../console/report/report-types.js';
-import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
+} from '../../console/report/report-types.ts';
+import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.ts';
 import {
   diagnosisLines,
   findingLines,
@@ -19,7 +19,7 @@ import {
   groupFindings,
   inconclusiveLines,
   type FindingGroup,
-} from './report.js';
+} from './report.ts';
 
 /** The file holds the requests of this many faulty runs. */
 const maxRuns = 20;

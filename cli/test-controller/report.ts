@@ -1,22 +1,22 @@
 // The text and JUnit forms of a sweep's report.
-import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
-import { append } from '../../runtime/collections/collections.js';
-import { pluralize } from '../../runtime/text/pluralize.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { excerptLog } from '../../checkers/test-controller/run/evidence.js';
-import type { Coverage } from '../../checkers/report.js';
-import { seconds } from '../../checkers/test-controller/run/stopwatch.js';
+import { formatJUnit, type JUnitCase } from '../../checkers/junit.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { pluralize } from '../../runtime/text/pluralize.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { excerptLog } from '../../checkers/test-controller/run/evidence.ts';
+import type { Coverage } from '../../checkers/report.ts';
+import { seconds } from '../../checkers/test-controller/run/stopwatch.ts';
 import type {
   ControllerFinding as Finding,
   ControllerWarning,
   SweepDiagnosis as Diagnosis,
   SweepRun as RunResult,
   TestControllerReport as Report,
-} from '../../checkers/test-controller/model/types.js';
-import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
-import { formatCoverage, formatJson, formatNotes, joinSections } from '../output/checker-report.js';
-import { defuseCommands } from '../output/github.js';
-import { colorize } from '../output/colors.js';
+} from '../../checkers/test-controller/model/types.ts';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.ts';
+import { formatCoverage, formatJson, formatNotes, joinSections } from '../output/checker-report.ts';
+import { defuseCommands } from '../output/github.ts';
+import { colorize } from '../output/colors.ts';
 
 /** How much of a report a format shows. */
 interface Limits {

@@ -1,22 +1,22 @@
 // `frontdesk test-controller` runs a controller through a scenario, first without faults and then
 // with one fault at a time, and reports the runs that end differently.
-import { flagOf, optionsFromFlags } from '../../checkers/option-table.js';
-import { optionTable, resolveOptions } from '../../checkers/test-controller/input/options.js';
-import { MissingProgramError } from '../../checkers/test-controller/input/setup.js';
-import type { TestControllerOptions } from '../../checkers/test-controller/model/types.js';
-import type { KeptRun } from '../../checkers/test-controller/run/run-pool.js';
-import { suggestProjectCommand } from '../../checkers/test-controller/run/setup-hints.js';
-import { performSweep } from '../../checkers/test-controller/sweep.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
-import { parseArguments, requireFlag, UsageError } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { defuseCommands } from '../output/github.js';
-import { takesStdout } from '../output/report-flag.js';
-import { runInterruptibly } from '../process/interruption.js';
-import { testControllerFlags } from './flags.js';
-import { SweepRecorder } from './html-report.js';
-import { formatters, reportWithoutRuns } from './report.js';
+import { flagOf, optionsFromFlags } from '../../checkers/option-table.ts';
+import { optionTable, resolveOptions } from '../../checkers/test-controller/input/options.ts';
+import { MissingProgramError } from '../../checkers/test-controller/input/setup.ts';
+import type { TestControllerOptions } from '../../checkers/test-controller/model/types.ts';
+import type { KeptRun } from '../../checkers/test-controller/run/run-pool.ts';
+import { suggestProjectCommand } from '../../checkers/test-controller/run/setup-hints.ts';
+import { performSweep } from '../../checkers/test-controller/sweep.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.ts';
+import { parseArguments, requireFlag, UsageError } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { defuseCommands } from '../output/github.ts';
+import { takesStdout } from '../output/report-flag.ts';
+import { runInterruptibly } from '../process/interruption.ts';
+import { testControllerFlags } from './flags.ts';
+import { SweepRecorder } from './html-report.ts';
+import { formatters, reportWithoutRuns } from './report.ts';
 
 const exitCodes = { passed: 0, failed: 1, inconclusive: 2 };
 

@@ -1,12 +1,12 @@
 // The text of `frontdesk try --base`, which has only what the change breaks, deletes, restarts and
 // leaves unchecked. With --verbose, report.ts and summary.ts print everything instead.
-import { pathOf, type FailOptions, type ObjectName } from '../../checkers/report.js';
-import type { TryReport } from '../../checkers/try/types.js';
-import { append } from '../../runtime/collections/collections.js';
-import { pluralize } from '../../runtime/text/pluralize.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { formatCoverage, joinSections } from '../output/checker-report.js';
-import type { NamedReport } from './diagnostics.js';
+import { pathOf, type FailOptions, type ObjectName } from '../../checkers/report.ts';
+import type { TryReport } from '../../checkers/try/types.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { pluralize } from '../../runtime/text/pluralize.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { formatCoverage, joinSections } from '../output/checker-report.ts';
+import type { NamedReport } from './diagnostics.ts';
 import {
   countWarnings,
   describeFailedRun,
@@ -14,7 +14,7 @@ import {
   describeToleratedWarnings,
   describeUpgrade,
   formatProblems,
-} from './report.js';
+} from './report.ts';
 
 const maxObjectsInSentence = 10;
 

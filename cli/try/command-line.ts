@@ -1,15 +1,15 @@
 // Turns the arguments of `frontdesk try` into the options of the engine.
 import { existsSync } from 'node:fs';
-import { flagOf, optionsFromFlags, type OptionNamer } from '../../checkers/option-table.js';
-import { repositoryOptionTable, tryOptionTable } from '../../checkers/try/input/option-table.js';
-import { isGlob } from '../../checkers/try/cases/projects.js';
-import type { RepositoryRequest } from '../../checkers/try/cases/select-cases.js';
-import type { TryRepositoryOptions } from '../../checkers/try/cases/types.js';
-import type { TryOptions } from '../../checkers/try/types.js';
-import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
-import { parseArguments, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { splitShorthands } from '../client/flags.js';
-import { tryFlags } from './flags.js';
+import { flagOf, optionsFromFlags, type OptionNamer } from '../../checkers/option-table.ts';
+import { repositoryOptionTable, tryOptionTable } from '../../checkers/try/input/option-table.ts';
+import { isGlob } from '../../checkers/try/cases/projects.ts';
+import type { RepositoryRequest } from '../../checkers/try/cases/select-cases.ts';
+import type { TryRepositoryOptions } from '../../checkers/try/cases/types.ts';
+import type { TryOptions } from '../../checkers/try/types.ts';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.ts';
+import { parseArguments, UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { splitShorthands } from '../client/flags.ts';
+import { tryFlags } from './flags.ts';
 
 export interface CommandLine {
   readonly argv: readonly string[];

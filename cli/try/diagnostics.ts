@@ -1,13 +1,13 @@
 // Flattens the reports of `frontdesk try` into the list that SARIF and GitHub's annotations show.
-import { describeObject, type Severity } from '../../checkers/report.js';
+import { describeObject, type Severity } from '../../checkers/report.ts';
 import {
   findRepositoryRoot,
   isInside,
   portablePath,
-} from '../../checkers/repository/files/root.js';
-import type { TryReport } from '../../checkers/try/types.js';
-import type { Annotation } from '../output/annotation.js';
-import { describeExit } from './report.js';
+} from '../../checkers/repository/files/root.ts';
+import type { TryReport } from '../../checkers/try/types.ts';
+import type { Annotation } from '../output/annotation.ts';
+import { describeExit } from './report.ts';
 
 export interface NamedReport {
   /** Names the case in messages, if there are several. */

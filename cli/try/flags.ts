@@ -1,10 +1,10 @@
 // The flags of `frontdesk try`. They have their own file so that help does not load the server.
-import { flagsOf } from '../../checkers/option-table.js';
-import { repositoryOptionTable, tryOptionTable } from '../../checkers/try/input/option-table.js';
-import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { clientFlags } from '../client/flags.js';
-import { reportFlag } from '../output/report-flag.js';
+import { flagsOf } from '../../checkers/option-table.ts';
+import { repositoryOptionTable, tryOptionTable } from '../../checkers/try/input/option-table.ts';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import { clientFlags } from '../client/flags.ts';
+import { reportFlag } from '../output/report-flag.ts';
 
 export const tryFlags = {
   ...flagsOf(tryOptionTable),

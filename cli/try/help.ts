@@ -1,5 +1,5 @@
 // The text of `frontdesk try --help`, apart from its flags.
-import type { CommandHelp } from '../command.js';
+import type { CommandHelp } from '../command.ts';
 
 export const tryHelp: CommandHelp = {
   details: `PATH is a chart (needs helm), a kustomization (needs kubectl or kustomize) or manifests. It is

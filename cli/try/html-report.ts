@@ -1,13 +1,13 @@
 // The HTML form of the report of `frontdesk try`: its phases, its findings and its requests.
-import type { CheckedCluster } from '../../checkers/live/checked-cluster.js';
-import { describeObject } from '../../checkers/report.js';
-import { allPhases, defaultPhases } from '../../checkers/try/input/option-table.js';
-import type { TryRepositoryReport } from '../../checkers/try/cases/types.js';
-import type { TryFinding, TryPhase, TryReport } from '../../checkers/try/types.js';
-import type { ReportFinding, ReportSummary } from '../../console/report/report-types.js';
-import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
-import type { NamedReport } from './diagnostics.js';
-import { namedReportsOf } from './summary.js';
+import type { CheckedCluster } from '../../checkers/live/checked-cluster.ts';
+import { describeObject } from '../../checkers/report.ts';
+import { allPhases, defaultPhases } from '../../checkers/try/input/option-table.ts';
+import type { TryRepositoryReport } from '../../checkers/try/cases/types.ts';
+import type { TryFinding, TryPhase, TryReport } from '../../checkers/try/types.ts';
+import type { ReportFinding, ReportSummary } from '../../console/report/report-types.ts';
+import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.ts';
+import type { NamedReport } from './diagnostics.ts';
+import { namedReportsOf } from './summary.ts';
 
 const phaseOutcomes = { passed: 'passed', failed: 'error', skipped: 'skipped' } as const;
 

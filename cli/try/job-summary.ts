@@ -1,15 +1,15 @@
 // The Markdown that `-o github` adds to the page of a workflow run. GitHub shows only ten
 // annotations of each severity, and none for what an upgrade does or what was not checked.
 // https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands#adding-a-job-summary
-import { describeObject, type Severity } from '../../checkers/report.js';
-import type { SkippedProject } from '../../checkers/try/cases/types.js';
-import type { TryReport } from '../../checkers/try/types.js';
-import { append } from '../../runtime/collections/collections.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { shorten } from '../../runtime/text/shorten.js';
-import type { Annotation } from '../output/annotation.js';
-import { listDiagnostics, type NamedReport } from './diagnostics.js';
-import { hasCheckedNothing } from './report.js';
+import { describeObject, type Severity } from '../../checkers/report.ts';
+import type { SkippedProject } from '../../checkers/try/cases/types.ts';
+import type { TryReport } from '../../checkers/try/types.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { shorten } from '../../runtime/text/shorten.ts';
+import type { Annotation } from '../output/annotation.ts';
+import { listDiagnostics, type NamedReport } from './diagnostics.ts';
+import { hasCheckedNothing } from './report.ts';
 
 /** With these limits, the summary stays below the 1 MiB above which GitHub drops it. */
 const maxItems = 60;

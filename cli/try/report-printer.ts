@@ -1,24 +1,24 @@
 // Writes the progress and the one report of `frontdesk try`, in the formats that the flags ask for.
 import { appendFile } from 'node:fs/promises';
-import type { CheckedCluster } from '../../checkers/live/checked-cluster.js';
-import type { FailOptions } from '../../checkers/report.js';
-import { listOf } from '../../checkers/try/input/values-files.js';
-import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
-import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/cases/types.js';
-import type { TryReport } from '../../checkers/try/types.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { formatJson } from '../output/checker-report.js';
-import { takesStdout } from '../output/report-flag.js';
-import { formatChangeReport } from './change-report.js';
-import type { CommandLine } from './command-line.js';
-import type { NamedReport } from './diagnostics.js';
-import { defuseCommands, formatGithub } from './github.js';
-import { OutputTail, writeSummaryReport, writeTryReport } from './html-report.js';
-import { formatJobSummary, type JobResult } from './job-summary.js';
-import { formatters as plainFormatters } from './report.js';
-import { formatSarif } from './sarif.js';
-import { describeNothingChecked, namedReportsOf, summaryFormatters } from './summary.js';
+import type { CheckedCluster } from '../../checkers/live/checked-cluster.ts';
+import type { FailOptions } from '../../checkers/report.ts';
+import { listOf } from '../../checkers/try/input/values-files.ts';
+import { reportOfRefusal } from '../../checkers/try/report/build-report.ts';
+import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/cases/types.ts';
+import type { TryReport } from '../../checkers/try/types.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { formatJson } from '../output/checker-report.ts';
+import { takesStdout } from '../output/report-flag.ts';
+import { formatChangeReport } from './change-report.ts';
+import type { CommandLine } from './command-line.ts';
+import type { NamedReport } from './diagnostics.ts';
+import { defuseCommands, formatGithub } from './github.ts';
+import { OutputTail, writeSummaryReport, writeTryReport } from './html-report.ts';
+import { formatJobSummary, type JobResult } from './job-summary.ts';
+import { formatters as plainFormatters } from './report.ts';
+import { formatSarif } from './sarif.ts';
+import { describeNothingChecked, namedReportsOf, summaryFormatters } from './summary.ts';
 
 const formatters = {
   ...plainFormatters,

@@ -1,28 +1,28 @@
 // The text and JUnit forms of the report of `frontdesk try`.
-import { formatJUnit, type JUnitCase, type JUnitSuite } from '../../checkers/junit.js';
+import { formatJUnit, type JUnitCase, type JUnitSuite } from '../../checkers/junit.ts';
 import {
   causesFailure,
   describeObject,
   pathOf,
   type FailOptions,
   type ObjectName,
-} from '../../checkers/report.js';
-import { workloadNotReadyRule } from '../../checkers/try/rules/installation/statuses.js';
-import { objectAlreadyExists } from '../../checkers/try/rules/shared/absence-assumptions.js';
-import { failsRun } from '../../checkers/try/trial/verdict.js';
+} from '../../checkers/report.ts';
+import { workloadNotReadyRule } from '../../checkers/try/rules/installation/statuses.ts';
+import { objectAlreadyExists } from '../../checkers/try/rules/shared/absence-assumptions.ts';
+import { failsRun } from '../../checkers/try/trial/verdict.ts';
 import type {
   TryCommand,
   TryFinding,
   TryNote,
   TryReport,
   TryWorkload,
-} from '../../checkers/try/types.js';
-import { append } from '../../runtime/collections/collections.js';
-import { pluralize } from '../../runtime/text/pluralize.js';
-import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
-import { renderDiagnostic } from '../../client/diagnostics/render.js';
-import { stdoutScreen } from '../output/screen.js';
-import { printable } from '../../runtime/text/sanitize.js';
+} from '../../checkers/try/types.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { pluralize } from '../../runtime/text/pluralize.ts';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.ts';
+import { renderDiagnostic } from '../../client/diagnostics/render.ts';
+import { stdoutScreen } from '../output/screen.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
 import {
   formatCoverage,
   formatJson,
@@ -30,8 +30,8 @@ import {
   formatSeverity,
   formatSource,
   joinSections,
-} from '../output/checker-report.js';
-import { colorize } from '../output/colors.js';
+} from '../output/checker-report.ts';
+import { colorize } from '../output/colors.ts';
 
 /** The names of one kind are cut off at this length, except for the first. */
 const maxNamesLength = 60;

@@ -1,7 +1,7 @@
 // The reports of `frontdesk try` as SARIF.
-import { allRules, assumptionSummaries } from '../../checkers/try/rules/all-rules.js';
-import { formatSarifLog, type RuleTexts } from '../output/sarif.js';
-import { listDiagnostics, type NamedReport } from './diagnostics.js';
+import { allRules, assumptionSummaries } from '../../checkers/try/rules/all-rules.ts';
+import { formatSarifLog, type RuleTexts } from '../output/sarif.ts';
+import { listDiagnostics, type NamedReport } from './diagnostics.ts';
 
 /** `id` names a rule, an assumption, or the errors that belong to no rule. */
 function findTexts(id: string): RuleTexts {

@@ -1,17 +1,17 @@
 // The one report of several cases, in each output format. The text has a line for each case, and
 // details only for those with findings, restarts or deletions.
-import { formatJUnit, type JUnitSuite } from '../../checkers/junit.js';
-import type { FailOptions } from '../../checkers/report.js';
-import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
-import type { TryCase, TryRepositoryReport } from '../../checkers/try/cases/types.js';
-import type { TryReport } from '../../checkers/try/types.js';
-import { append } from '../../runtime/collections/collections.js';
-import { pluralize } from '../../runtime/text/pluralize.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { formatCoverage, formatJson, joinSections } from '../output/checker-report.js';
-import { colorize } from '../output/colors.js';
-import type { NamedReport } from './diagnostics.js';
-import { defuseCommands, formatGithub } from './github.js';
+import { formatJUnit, type JUnitSuite } from '../../checkers/junit.ts';
+import type { FailOptions } from '../../checkers/report.ts';
+import { reportOfRefusal } from '../../checkers/try/report/build-report.ts';
+import type { TryCase, TryRepositoryReport } from '../../checkers/try/cases/types.ts';
+import type { TryReport } from '../../checkers/try/types.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { pluralize } from '../../runtime/text/pluralize.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { formatCoverage, formatJson, joinSections } from '../output/checker-report.ts';
+import { colorize } from '../output/colors.ts';
+import type { NamedReport } from './diagnostics.ts';
+import { defuseCommands, formatGithub } from './github.ts';
 import {
   countWarnings,
   describeFailedRun,
@@ -23,8 +23,8 @@ import {
   hasCheckedNothing,
   nothingCheckedNotice,
   toJUnitSuites,
-} from './report.js';
-import { formatSarif } from './sarif.js';
+} from './report.ts';
+import { formatSarif } from './sarif.ts';
 
 /** A longer name does not move the column of the other cases. */
 const maxNameWidth = 60;

@@ -1,16 +1,16 @@
 // `frontdesk try` runs the cases that its arguments select, and prints the report. A single case runs
 // in this process, and several run in child processes.
-import { resolveOptions, type TrySettings } from '../../checkers/try/input/options.js';
-import { runCase } from '../../checkers/try/cases/run-case.js';
-import { runCases, withSchedule, type Schedule } from '../../checkers/try/cases/run-repository.js';
-import { asksForSeveral, selectCases } from '../../checkers/try/cases/select-cases.js';
-import type { TryReport } from '../../checkers/try/types.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
-import { debuggingConsole } from '../../cluster/server/serving/console.js';
-import { runInterruptibly } from '../process/interruption.js';
-import { argumentNameOf, parseCommandLine } from './command-line.js';
-import { ReportPrinter } from './report-printer.js';
+import { resolveOptions, type TrySettings } from '../../checkers/try/input/options.ts';
+import { runCase } from '../../checkers/try/cases/run-case.ts';
+import { runCases, withSchedule, type Schedule } from '../../checkers/try/cases/run-repository.ts';
+import { asksForSeveral, selectCases } from '../../checkers/try/cases/select-cases.ts';
+import type { TryReport } from '../../checkers/try/types.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.ts';
+import { debuggingConsole } from '../../cluster/server/serving/console.ts';
+import { runInterruptibly } from '../process/interruption.ts';
+import { argumentNameOf, parseCommandLine } from './command-line.ts';
+import { ReportPrinter } from './report-printer.ts';
 
 export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
   runInterruptibly(async (signal) => {

@@ -1,9 +1,9 @@
 // The flags and the help of `frontdesk validate`. They have their own file so that help loads no rules.
-import { flagsOf, separateValues } from '../../checkers/option-table.js';
-import { validateOptionTable } from '../../checkers/validate/option-table.js';
-import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import type { CommandHelp } from '../command.js';
+import { flagsOf, separateValues } from '../../checkers/option-table.ts';
+import { validateOptionTable } from '../../checkers/validate/option-table.ts';
+import { textFlag } from '../../cluster/flags/parser/flag-builders.ts';
+import { oneOf } from '../../cluster/flags/parser/value-parsers.ts';
+import type { CommandHelp } from '../command.ts';
 
 export const validateFlags = {
   filename: {

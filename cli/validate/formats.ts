@@ -1,22 +1,22 @@
 // The report of `frontdesk validate` in the formats that programs read.
-import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
-import { causesFailure, describeObject, type FailOptions } from '../../checkers/report.js';
+import { formatJUnit, type JUnitCase } from '../../checkers/junit.ts';
+import { causesFailure, describeObject, type FailOptions } from '../../checkers/report.ts';
 import {
   findRepositoryRoot,
   isInside,
   portablePath,
-} from '../../checkers/repository/files/root.js';
-import { stdinName } from '../../checkers/validate/input.js';
-import type { Diagnostic, ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
-import { diagnosticCodes, type CodeDescription } from '../../client/diagnostics/codes.js';
-import { describeDiagnostic, renderShort } from '../../client/diagnostics/render.js';
-import { append } from '../../runtime/collections/collections.js';
-import type { Annotation } from '../output/annotation.js';
-import { formatJson } from '../output/checker-report.js';
-import { defuseCommands, formatAnnotation } from '../output/github.js';
-import { formatSarifLog, type RuleTexts } from '../output/sarif.js';
-import { plainScreen } from '../output/screen.js';
-import { summarizeNotRendered } from './not-rendered.js';
+} from '../../checkers/repository/files/root.ts';
+import { stdinName } from '../../checkers/validate/input.ts';
+import type { Diagnostic, ValidateOptions, ValidateReport } from '../../checkers/validate/types.ts';
+import { diagnosticCodes, type CodeDescription } from '../../client/diagnostics/codes.ts';
+import { describeDiagnostic, renderShort } from '../../client/diagnostics/render.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import type { Annotation } from '../output/annotation.ts';
+import { formatJson } from '../output/checker-report.ts';
+import { defuseCommands, formatAnnotation } from '../output/github.ts';
+import { formatSarifLog, type RuleTexts } from '../output/sarif.ts';
+import { plainScreen } from '../output/screen.ts';
+import { summarizeNotRendered } from './not-rendered.ts';
 import {
   formatFinding,
   formatText,
@@ -25,7 +25,7 @@ import {
   summarizeUncheckedFiles,
   summarizeUnusedFiles,
   uncheckedParts,
-} from './text-report.js';
+} from './text-report.ts';
 
 type Format = (report: ValidateReport, options: ValidateOptions) => string;
 

@@ -1,11 +1,11 @@
 // Says how many charts and deliveries were not rendered, why, and what would check them.
-import { usesRemoteCharts } from '../../checkers/validate/prepare-run.js';
+import { usesRemoteCharts } from '../../checkers/validate/prepare-run.ts';
 import type {
   NotRenderedSource,
   ValidateOptions,
   ValidateReport,
-} from '../../checkers/validate/types.js';
-import { pluralize } from '../../runtime/text/pluralize.js';
+} from '../../checkers/validate/types.ts';
+import { pluralize } from '../../runtime/text/pluralize.ts';
 
 /** Reasons beyond these are counted together. */
 const maxLines = 8;

@@ -4,13 +4,13 @@ import type {
   ValidateReport,
   UncheckedFile,
   Diagnostic,
-} from '../../checkers/validate/types.js';
-import { renderDiagnostic } from '../../client/diagnostics/render.js';
-import { listWords } from '../../client/diagnostics/wording.js';
-import { pluralize } from '../../runtime/text/pluralize.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import type { Screen } from '../output/screen.js';
-import { countDeliveries, listFirst, summarizeNotRendered } from './not-rendered.js';
+} from '../../checkers/validate/types.ts';
+import { renderDiagnostic } from '../../client/diagnostics/render.ts';
+import { listWords } from '../../client/diagnostics/wording.ts';
+import { pluralize } from '../../runtime/text/pluralize.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import type { Screen } from '../output/screen.ts';
+import { countDeliveries, listFirst, summarizeNotRendered } from './not-rendered.ts';
 
 export function formatText(
   report: ValidateReport,

@@ -1,5 +1,5 @@
 // Tunes V8's optimizing compiler for checks that end before inlining pays for its compilation.
-import { tuneV8 } from '../../runtime/memory/v8-flags.js';
+import { tuneV8 } from '../../runtime/memory/v8-flags.ts';
 
 /** With fewer files, V8 optimizes almost nothing. */
 const minFiles = 100;

@@ -1,25 +1,25 @@
 // `frontdesk validate` checks manifests without a cluster, and prints the report.
 import { existsSync } from 'node:fs';
-import { flagOf, optionsFromFlags } from '../../checkers/option-table.js';
-import { validateOptionTable } from '../../checkers/validate/option-table.js';
-import { runValidate } from '../../checkers/validate/run.js';
-import { applySettings } from '../../checkers/validate/settings.js';
-import type { ValidateOptions, ValidateReport } from '../../checkers/validate/types.js';
-import { renderShort } from '../../client/diagnostics/render.js';
-import { parseArguments, UsageError, type FlagTable } from '../../runtime/options/flag-parser.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { defuseCommands } from '../output/github.js';
-import { stdoutScreen } from '../output/screen.js';
-import { validateFlags } from './flags.js';
-import { summarizeNotRendered } from './not-rendered.js';
-import { ProgressLine } from '../output/progress-line.js';
+import { flagOf, optionsFromFlags } from '../../checkers/option-table.ts';
+import { validateOptionTable } from '../../checkers/validate/option-table.ts';
+import { runValidate } from '../../checkers/validate/run.ts';
+import { applySettings } from '../../checkers/validate/settings.ts';
+import type { ValidateOptions, ValidateReport } from '../../checkers/validate/types.ts';
+import { renderShort } from '../../client/diagnostics/render.ts';
+import { parseArguments, UsageError, type FlagTable } from '../../runtime/options/flag-parser.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { defuseCommands } from '../output/github.ts';
+import { stdoutScreen } from '../output/screen.ts';
+import { validateFlags } from './flags.ts';
+import { summarizeNotRendered } from './not-rendered.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import {
   formatText,
   summarizeBaseline,
   summarizeTemplates,
   summarizeUncheckedFiles,
-} from './text-report.js';
-import { tuneCompiler } from './tune-compiler.js';
+} from './text-report.ts';
+import { tuneCompiler } from './tune-compiler.ts';
 
 /**
  * pre-commit appends file names to the hook's arguments without `--`, so the name of an existing
@@ -63,7 +63,7 @@ export async function validate(argv: readonly string[]): Promise<number> {
   if (output === 'text') {
     process.stdout.write(defuseCommands(formatText(report, withSettings, stdoutScreen())));
   } else {
-    const { formats } = await import('./formats.js');
+    const { formats } = await import('./formats.ts');
     process.stdout.write(formats[output](report, withSettings));
   }
   const warnings = (report.warnings ?? []).map((it) => `warning: ${it}`);

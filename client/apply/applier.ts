@@ -1,27 +1,27 @@
 // Applies a set of manifests as `kubectl apply` does.
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { kubectlManager } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { getOrCompute } from '../../runtime/collections/collections.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { isCrd, namesConflictOf } from './apply-order.js';
-import { ServerError, type ApiClient } from '../api-client.js';
-import { applyClientSide, applyServerSide, type ApplyResult } from './apply-object.js';
-import { DryRunEndpoint } from './dry-run-endpoint.js';
-import { UnstoredObjects } from './unstored-objects.js';
-import { dryRunSuffixes, nameOf, namespaceOf } from '../manifests/manifests.js';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { kubectlManager } from '../../apiserver/patch/managed-fields/last-applied.ts';
+import { getOrCompute } from '../../runtime/collections/collections.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { isCrd, namesConflictOf } from './apply-order.ts';
+import { ServerError, type ApiClient } from '../api-client.ts';
+import { applyClientSide, applyServerSide, type ApplyResult } from './apply-object.ts';
+import { DryRunEndpoint } from './dry-run-endpoint.ts';
+import { UnstoredObjects } from './unstored-objects.ts';
+import { dryRunSuffixes, nameOf, namespaceOf } from '../manifests/manifests.ts';
 import {
   fieldValidations,
   HttpEndpoint,
   type ObjectEndpoint,
   type WriteOptions,
-} from '../object-endpoint.js';
-import { formatObjectName, resourcePath, RestMapper, type ServedResource } from '../rest-mapper.js';
+} from '../object-endpoint.ts';
+import { formatObjectName, resourcePath, RestMapper, type ServedResource } from '../rest-mapper.ts';
 import {
   getObjects,
   getOptionalString,
   valueAt,
-} from '../../apiserver/apimachinery/field-accessors.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
 
 const crdTimeoutMs = 30_000;
 const crdPollIntervalMs = 25;
@@ -177,7 +177,7 @@ export class Applier {
     let result: ApplyResult;
     if (this.#options.force === true) {
       // This module loads the rules of quotas, which no other apply needs.
-      const { applyWithForce } = await import('./force-apply.js');
+      const { applyWithForce } = await import('./force-apply.ts');
       const context = { client: this.#client, endpoint, resource, path, label };
       result = await applyWithForce(context, object);
     } else result = await this.#applyObject(endpoint, object);

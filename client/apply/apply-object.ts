@@ -1,23 +1,23 @@
 // Applies one object, client-side or server-side. An object can move between the two modes, and
 // between kubectl and frontdesk, and still lose the fields that are removed from its manifest.
-import { goJson } from '../../apiserver/apimachinery/json/go-json.js';
-import { ServerError } from '../api-client.js';
-import type { ObjectEndpoint } from '../object-endpoint.js';
-import { createApplyPatch, toGuardedMergePatch, withoutRepeatedItems } from './apply-patch.js';
-import { parseJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { goJson } from '../../apiserver/apimachinery/json/go-json.ts';
+import { ServerError } from '../api-client.ts';
+import type { ObjectEndpoint } from '../object-endpoint.ts';
+import { createApplyPatch, toGuardedMergePatch, withoutRepeatedItems } from './apply-patch.ts';
+import { parseJson, stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
   type ManagedFieldsEntry,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { hasPath, unionOf } from '../../apiserver/patch/managed-fields/field-set.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { hasPath, unionOf } from '../../apiserver/patch/managed-fields/field-set.ts';
 import {
   kubectlManager,
   lastAppliedAnnotation,
-} from '../../apiserver/patch/managed-fields/last-applied.js';
-import { parseFieldsV1, toFieldsV1 } from '../../apiserver/patch/managed-fields/fields-v1.js';
+} from '../../apiserver/patch/managed-fields/last-applied.ts';
+import { parseFieldsV1, toFieldsV1 } from '../../apiserver/patch/managed-fields/fields-v1.ts';
 
 export type ApplyResult = 'created' | 'configured' | 'unchanged';
 

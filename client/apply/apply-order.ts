@@ -1,7 +1,7 @@
 // The order in which the CLI and the library apply a set of manifests, and when a CRD is usable.
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
-import { getObjects } from '../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.ts';
+import { getObjects } from '../../apiserver/apimachinery/field-accessors.ts';
 
 export const isCrd = ({ apiVersion, kind }: KubeObject): boolean =>
   kind === 'CustomResourceDefinition' && apiVersion.startsWith('apiextensions.k8s.io/');

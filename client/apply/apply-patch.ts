@@ -1,18 +1,18 @@
 // The parts of applying a manifest that need the built-in type data.
-import { cloneJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { cloneJson, stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   parseApiVersion,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { anything, type Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { runToCompletion } from '../../apiserver/apimachinery/incremental.js';
-import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.js';
-import { createThreeWayPatch } from './three-way-patch.js';
-import { typeOf } from '../../apiserver/schema/compile-type.js';
-import { kubernetesTypes } from '../../apiserver/schema/type-registry.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { anything, type Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { runToCompletion } from '../../apiserver/apimachinery/incremental.ts';
+import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.ts';
+import { createThreeWayPatch } from './three-way-patch.ts';
+import { typeOf } from '../../apiserver/schema/compile-type.ts';
+import { kubernetesTypes } from '../../apiserver/schema/type-registry.ts';
 
 export interface ApplyPatch {
   readonly type: 'strategic' | 'merge';

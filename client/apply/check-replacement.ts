@@ -1,21 +1,21 @@
 // Finds out whether the server would create an object once the live one is deleted. A dry run alone
 // cannot tell, because the live object still holds its name, its allocations and its part of a quota.
-import { getQuotaEvaluator } from '../../apiserver/admission/plugins/resource-quota/evaluators.js';
-import { ObjectUsage, readQuota } from '../../apiserver/admission/plugins/resource-quota/quota.js';
+import { getQuotaEvaluator } from '../../apiserver/admission/plugins/resource-quota/evaluators.ts';
+import { ObjectUsage, readQuota } from '../../apiserver/admission/plugins/resource-quota/quota.ts';
 import {
   getInt,
   getObjects,
   getString,
   getStrings,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
-import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { parseQuantity } from '../../apiserver/apimachinery/quantity.js';
-import { podDefaults } from '../../apiserver/kinds/core/pod/defaults.js';
-import * as svc from '../../apiserver/kinds/core/service/type-predicates.js';
-import { ServerError, type ApiClient } from '../api-client.js';
-import { HttpEndpoint, type ObjectEndpoint } from '../object-endpoint.js';
-import type { ServedResource } from '../rest-mapper.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.ts';
+import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { parseQuantity } from '../../apiserver/apimachinery/quantity.ts';
+import { podDefaults } from '../../apiserver/kinds/core/pod/defaults.ts';
+import * as svc from '../../apiserver/kinds/core/service/type-predicates.ts';
+import { ServerError, type ApiClient } from '../api-client.ts';
+import { HttpEndpoint, type ObjectEndpoint } from '../object-endpoint.ts';
+import type { ServedResource } from '../rest-mapper.ts';
 
 export interface ReplacementContext {
   readonly client: ApiClient;

@@ -1,7 +1,7 @@
 // Deletes one object, for `delete`, `apply --prune` and `apply --force`.
-import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../api-client.js';
-import type { WriteOptions } from '../object-endpoint.js';
+import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.ts';
+import { ServerError, type ApiClient } from '../api-client.ts';
+import type { WriteOptions } from '../object-endpoint.ts';
 
 /** The pause between two reads doubles, because a finalizer can keep an object for hours. */
 const minPauseMs = 50;

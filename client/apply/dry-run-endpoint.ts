@@ -1,11 +1,11 @@
 // A dry run stores nothing, so the server would apply each request to the unchanged object. But an
 // apply takes two requests when the object moves between client-side and server-side apply, and a
 // set can hold one object twice. This endpoint lets each write see the result of the one before it.
-import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import type { ObjectEndpoint, WriteOptions } from '../object-endpoint.js';
-import type { LocalPatch, SchemaSource } from './patch-locally.js';
-import { createThreeWayPatch } from './three-way-patch.js';
+import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { ObjectEndpoint, WriteOptions } from '../object-endpoint.ts';
+import type { LocalPatch, SchemaSource } from './patch-locally.ts';
+import { createThreeWayPatch } from './three-way-patch.ts';
 
 export class DryRunEndpoint implements ObjectEndpoint {
   readonly options: WriteOptions;
@@ -74,7 +74,7 @@ export class DryRunEndpoint implements ObjectEndpoint {
 
   async #merge(object: KubeObject, write: LocalPatch): Promise<KubeObject> {
     // Most dry runs send one request, and start faster without the server's code.
-    const { patchLocally } = await import('./patch-locally.js');
+    const { patchLocally } = await import('./patch-locally.ts');
     return patchLocally(object, write, this.#schemas);
   }
 

@@ -1,12 +1,12 @@
 // `apply --force`: deletes and creates an object that the server refuses to update, for example
 // because an immutable field has changed.
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../api-client.js';
-import { isCrd, isNamespace } from './apply-order.js';
-import { applyClientSide, withoutNulls, type ApplyResult } from './apply-object.js';
-import { checkReplacement, isOverQuota, type ReplacementContext } from './check-replacement.js';
-import { deleteObject, waitUntilGone, warnOfFinalizers } from './delete-object.js';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { ServerError, type ApiClient } from '../api-client.ts';
+import { isCrd, isNamespace } from './apply-order.ts';
+import { applyClientSide, withoutNulls, type ApplyResult } from './apply-object.ts';
+import { checkReplacement, isOverQuota, type ReplacementContext } from './check-replacement.ts';
+import { deleteObject, waitUntilGone, warnOfFinalizers } from './delete-object.ts';
 
 const quotaRetryIntervalMs = 250;
 const maxQuotaRetries = 40;

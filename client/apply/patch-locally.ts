@@ -1,24 +1,24 @@
 // Merges a patch into an object as the server does, before its defaults and its validation.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { anything, type Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
-import { runToCompletion } from '../../apiserver/apimachinery/incremental.js';
-import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { anything, type Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.ts';
+import { runToCompletion } from '../../apiserver/apimachinery/incremental.ts';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   parseApiVersion,
   type Json,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apiserver/apimachinery/schema-node.js';
-import { applyConfiguration } from '../../apiserver/patch/managed-fields/apply.js';
-import { typeErrors } from '../../apiserver/patch/managed-fields/type-errors.js';
-import { applyMergePatch } from '../../apiserver/patch/merge-patch.js';
-import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.js';
-import { typeOf } from '../../apiserver/schema/compile-type.js';
-import { TypeRegistry, type Definitions } from '../../apiserver/schema/type-registry.js';
-import { ServerError, type ApiClient } from '../api-client.js';
-import { groupVersionPath } from '../rest-mapper.js';
-import { builtInTypeOf } from './apply-patch.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../apiserver/apimachinery/schema-node.ts';
+import { applyConfiguration } from '../../apiserver/patch/managed-fields/apply.ts';
+import { typeErrors } from '../../apiserver/patch/managed-fields/type-errors.ts';
+import { applyMergePatch } from '../../apiserver/patch/merge-patch.ts';
+import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.ts';
+import { typeOf } from '../../apiserver/schema/compile-type.ts';
+import { TypeRegistry, type Definitions } from '../../apiserver/schema/type-registry.ts';
+import { ServerError, type ApiClient } from '../api-client.ts';
+import { groupVersionPath } from '../rest-mapper.ts';
+import { builtInTypeOf } from './apply-patch.ts';
 
 export interface LocalPatch {
   readonly type: 'apply' | 'merge' | 'strategic';

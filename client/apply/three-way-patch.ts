@@ -1,15 +1,15 @@
 // Computes the patch of a client-side apply. The patch sets what the manifest changes in the live
 // object, removes what the previous manifest had and this one lacks, and leaves the rest alone.
-import { equalJson, ownValue, setKey } from '../../apiserver/apimachinery/json/json.js';
+import { equalJson, ownValue, setKey } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { runToCompletion } from '../../apiserver/apimachinery/incremental.js';
-import { anything, type Field, type Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.js';
-import { getOrCompute } from '../../runtime/collections/collections.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { runToCompletion } from '../../apiserver/apimachinery/incremental.ts';
+import { anything, type Field, type Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.ts';
+import { getOrCompute } from '../../runtime/collections/collections.ts';
 
 export interface Versions<T> {
   /** The manifest that was applied last. It is empty if there is none. */

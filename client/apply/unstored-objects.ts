@@ -1,8 +1,8 @@
 // A server dry run stores nothing, so it can reject an object only because an earlier object of the
 // same set is missing or outdated. The real apply would not fail there.
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError } from '../api-client.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { ServerError } from '../api-client.ts';
 
 interface Dependency {
   readonly kind: string;

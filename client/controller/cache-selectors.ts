@@ -1,13 +1,13 @@
 // Evaluates the selectors of a read on cached objects, as the API server would on stored ones.
-import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
-import type { Selectors } from '../../apiserver/apimachinery/local-client-types.js';
-import { parseFieldSelector } from '../../apiserver/apimachinery/selectors/field-selector.js';
-import { createLabelMatcher } from '../../apiserver/apimachinery/selectors/label-matcher.js';
+import { valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { Selectors } from '../../apiserver/apimachinery/local-client-types.ts';
+import { parseFieldSelector } from '../../apiserver/apimachinery/selectors/field-selector.ts';
+import { createLabelMatcher } from '../../apiserver/apimachinery/selectors/label-matcher.ts';
 import {
   parseRequirements,
   type LabelRequirement,
-} from '../../apiserver/apimachinery/selectors/label-selector-parser.js';
-import type { CachedObject, Collection } from './shared-informers.js';
+} from '../../apiserver/apimachinery/selectors/label-selector-parser.ts';
+import type { CachedObject, Collection } from './shared-informers.ts';
 
 /** The selectable fields of built-in kinds that are not simply the text at their path. */
 const specialFields: Readonly<

@@ -1,13 +1,13 @@
 // Status conditions, as in apimachinery's meta.SetStatusCondition.
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 import {
   aString,
   checkOptionTypes,
   formatOptionValue,
   oneOfTypes,
-} from '../../runtime/options/option-validation.js';
+} from '../../runtime/options/option-validation.ts';
 import type { MetaV1 } from '../../schemas/built-in-types.js';
 
 /** The fields of a condition that {@link setCondition} takes. */

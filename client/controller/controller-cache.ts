@@ -1,30 +1,30 @@
 // The `cache` of one controller: its indexes, and the reads across the informers of a kind.
-import type { ObjectRef, Selectors } from '../../apiserver/apimachinery/local-client-types.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
+import type { ObjectRef, Selectors } from '../../apiserver/apimachinery/local-client-types.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
 import {
   checkKind,
   checkNoMoreArguments,
   checkRef,
-} from '../../apiserver/object-client/check-arguments.js';
-import { nameOf } from '../../apiserver/object-client/target.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+} from '../../apiserver/object-client/check-arguments.ts';
+import { nameOf } from '../../apiserver/object-client/target.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 import {
   aFunction,
   aString,
   formatOptionValue,
   strings,
-} from '../../runtime/options/option-validation.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { inContext } from '../list-watch/errors.js';
-import { createMatcher, hasSameSelectors, isNarrower } from './cache-selectors.js';
-import { ObjectIndex } from './object-index.js';
-import { checkNotAsync, type ControllerDefinition } from './options.js';
+} from '../../runtime/options/option-validation.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { inContext } from '../list-watch/errors.ts';
+import { createMatcher, hasSameSelectors, isNarrower } from './cache-selectors.ts';
+import { ObjectIndex } from './object-index.ts';
+import { checkNotAsync, type ControllerDefinition } from './options.ts';
 import type {
   CachedObject,
   Collection,
   SharedInformer,
   SharedInformers,
-} from './shared-informers.js';
+} from './shared-informers.ts';
 
 /** The informers that answer a read, and the test that their objects must still pass. */
 interface ReadPlan {

@@ -1,16 +1,16 @@
 // The `recordEvent` of a controller: the recorder, with deadlines and retries for a remote server.
 import { hostname } from 'node:os';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import type { Client } from '../connect.js';
-import { withJitter } from '../jitter.js';
-import { withDeadline } from '../list-watch/deadline.js';
-import { inContext } from '../list-watch/errors.js';
-import { isOutage } from '../list-watch/list-and-watch.js';
-import { EventRecorder, type EventSource } from './event-recorder.js';
-import { checkEventOptions, type ControllerContext } from './options.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import type { Client } from '../connect.ts';
+import { withJitter } from '../jitter.ts';
+import { withDeadline } from '../list-watch/deadline.ts';
+import { inContext } from '../list-watch/errors.ts';
+import { isOutage } from '../list-watch/list-and-watch.ts';
+import { EventRecorder, type EventSource } from './event-recorder.ts';
+import { checkEventOptions, type ControllerContext } from './options.ts';
 
 const writeTimeoutSeconds = 30;
 /** The limits of client-go's recordToSink. The first delays are shorter here. */

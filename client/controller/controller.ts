@@ -1,22 +1,22 @@
 // Calls the functions of one controller: `onStarted`, and `reconcile` or `onGone` for each queued key.
-import { toJson } from '../../apiserver/apimachinery/json/json.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { formatOptionValue } from '../../runtime/options/option-validation.js';
-import type { Client } from '../connect.js';
-import { inContext } from '../list-watch/errors.js';
-import { ControllerCache } from './controller-cache.js';
-import { ControllerEvents } from './controller-events.js';
-import { EventRouter } from './event-router.js';
+import { toJson } from '../../apiserver/apimachinery/json/json.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { formatOptionValue } from '../../runtime/options/option-validation.ts';
+import type { Client } from '../connect.ts';
+import { inContext } from '../list-watch/errors.ts';
+import { ControllerCache } from './controller-cache.ts';
+import { ControllerEvents } from './controller-events.ts';
+import { EventRouter } from './event-router.ts';
 import type {
   ControllerContext,
   ControllerDefinition,
   IndexedCache,
   ReconcileResult,
-} from './options.js';
-import { ReconcileQueue } from './reconcile-queue.js';
-import type { CachedObject, SharedInformer, SharedInformers } from './shared-informers.js';
+} from './options.ts';
+import { ReconcileQueue } from './reconcile-queue.ts';
+import type { CachedObject, SharedInformer, SharedInformers } from './shared-informers.ts';
 
 interface ControllerDeps {
   readonly client: Client;

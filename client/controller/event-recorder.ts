@@ -1,9 +1,9 @@
 // Writes the Events of reconcilers in the background. Like client-go's recorder, it counts repeats
 // in one Event, combines similar Events, and limits the rate per object (EventCorrelator in
 // tools/record).
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
 
 const maxQueuedEvents = 10_000;
 const maxTrackedObjects = 4096;

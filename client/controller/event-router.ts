@@ -1,21 +1,21 @@
 // Decides which objects a change reconciles, as controller-runtime's For, Owns and Watches do.
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { formatOptionValue } from '../../runtime/options/option-validation.js';
-import { forEachInSlices } from '../../runtime/scheduler/time-slice.js';
-import { inContext } from '../list-watch/errors.js';
-import type { Named } from '../typed-client.js';
-import type { ControllerCache } from './controller-cache.js';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { formatOptionValue } from '../../runtime/options/option-validation.ts';
+import { forEachInSlices } from '../../runtime/scheduler/time-slice.ts';
+import { inContext } from '../list-watch/errors.ts';
+import type { Named } from '../typed-client.ts';
+import type { ControllerCache } from './controller-cache.ts';
 import {
   checkNotAsync,
   type ControllerContext,
   type ControllerDefinition,
   type IndexedCache,
   type WatchedKind,
-} from './options.js';
-import type { ReconcileQueue } from './reconcile-queue.js';
-import type { CachedObject, CacheEvent, SharedInformer } from './shared-informers.js';
+} from './options.ts';
+import type { ReconcileQueue } from './reconcile-queue.ts';
+import type { CachedObject, CacheEvent, SharedInformer } from './shared-informers.ts';
 
 /** A watched kind, and the objects that a change to one of its objects reconciles. */
 interface Source {

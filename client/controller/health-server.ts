@@ -1,7 +1,7 @@
 // Answers the liveness and readiness probes of a controller's Pod.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { inContext } from '../list-watch/errors.js';
+import { inContext } from '../list-watch/errors.ts';
 
 /** Resolves to the function that stops the server. */
 export async function startHealthServer(

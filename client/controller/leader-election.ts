@@ -3,22 +3,22 @@
 // and the leader stops earlier than that, counted from the start of its last renewal.
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { formatMicroTime } from '../../apiserver/apimachinery/time.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { formatMicroTime } from '../../apiserver/apimachinery/time.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 import {
   aString,
   checkOptionTypes,
   type OptionType,
-} from '../../runtime/options/option-validation.js';
+} from '../../runtime/options/option-validation.ts';
 import type { CoordinationV1 } from '../../schemas/built-in-types.js';
-import type { Client } from '../connect.js';
-import { withJitter } from '../jitter.js';
-import { withDeadline } from '../list-watch/deadline.js';
-import { inContext } from '../list-watch/errors.js';
-import { statusCodeOf } from '../list-watch/list-and-watch.js';
-import { LocalCandidate } from './local-candidate.js';
+import type { Client } from '../connect.ts';
+import { withJitter } from '../jitter.ts';
+import { withDeadline } from '../list-watch/deadline.ts';
+import { inContext } from '../list-watch/errors.ts';
+import { statusCodeOf } from '../list-watch/list-and-watch.ts';
+import { LocalCandidate } from './local-candidate.ts';
 
 /** The `leaderElection` option of {@link runController} and {@link runControllers}. */
 export interface LeaderElectionOptions {

@@ -1,15 +1,15 @@
 // Starts and stops the controllers of a process, with their Lease, informers and probes.
 import { once, setMaxListeners } from 'node:events';
-import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import type { Client } from '../connect.js';
-import { printError } from '../list-watch/errors.js';
-import { Controller } from './controller.js';
-import { startHealthServer } from './health-server.js';
-import { LeaderElection } from './leader-election.js';
-import type { ControllerDefinition, ManagerOptions } from './options.js';
-import { SharedInformers } from './shared-informers.js';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import type { Client } from '../connect.ts';
+import { printError } from '../list-watch/errors.ts';
+import { Controller } from './controller.ts';
+import { startHealthServer } from './health-server.ts';
+import { LeaderElection } from './leader-election.ts';
+import type { ControllerDefinition, ManagerOptions } from './options.ts';
+import { SharedInformers } from './shared-informers.ts';
 
 export class Manager {
   readonly #options: ManagerOptions;

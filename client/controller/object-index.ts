@@ -1,7 +1,7 @@
 // Finds cached objects by a value, in time proportional to the result, as client-go's Indexer does.
-import type { Stored, UntypedObject } from '../../apiserver/apimachinery/local-client-types.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { InformerEvent } from '../list-watch/informer.js';
+import type { Stored, UntypedObject } from '../../apiserver/apimachinery/local-client-types.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import type { InformerEvent } from '../list-watch/informer.ts';
 
 type CachedObject = Stored<UntypedObject>;
 

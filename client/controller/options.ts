@@ -6,9 +6,9 @@ import type {
   Selectors,
   Stored,
   UntypedObject,
-} from '../../apiserver/apimachinery/local-client-types.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 import {
   aClock,
   aFunction,
@@ -17,11 +17,11 @@ import {
   checkOptionTypes,
   hasMethods,
   type OptionType,
-} from '../../runtime/options/option-validation.js';
-import { defaultBackoff, type Backoff } from '../../runtime/concurrency/work-queue.js';
-import { kindTypes, type InformerEvent } from '../list-watch/informer.js';
-import type { Kind, Named, OptionallyTyped, Result, TypedCollection } from '../typed-client.js';
-import { aDuration, type LeaderElectionOptions } from './leader-election.js';
+} from '../../runtime/options/option-validation.ts';
+import { defaultBackoff, type Backoff } from '../../runtime/concurrency/work-queue.ts';
+import { kindTypes, type InformerEvent } from '../list-watch/informer.ts';
+import type { Kind, Named, OptionallyTyped, Result, TypedCollection } from '../typed-client.ts';
+import { aDuration, type LeaderElectionOptions } from './leader-election.ts';
 
 /** The objects of a kind that a controller watches. `O` is the type of such an object. */
 export interface WatchedKind<O = Stored<UntypedObject>> extends KindRef, Selectors {

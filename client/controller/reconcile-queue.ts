@@ -1,14 +1,14 @@
 // Decides when a key is reconciled. The objects of the first list wait in a backlog, and enter the
 // work queue only as fast as they leave it. So a change does not wait behind them, and unlike with
 // priorities, a steady flow of changes cannot keep them waiting for ever.
-import type { Clock } from '../../runtime/time/clock.js';
-import { yieldIfSliceEnded } from '../../runtime/scheduler/time-slice.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { yieldIfSliceEnded } from '../../runtime/scheduler/time-slice.ts';
 import {
   defaultConcurrency,
   KeyQueue,
   WorkQueue,
   type Backoff,
-} from '../../runtime/concurrency/work-queue.js';
+} from '../../runtime/concurrency/work-queue.ts';
 
 interface ReconcileQueueOptions {
   readonly concurrency: number | undefined;

@@ -1,8 +1,8 @@
 // The functions that run controllers. Their overloads infer the types of the objects from the kinds.
-import type { Stored, UntypedObject } from '../../apiserver/apimachinery/local-client-types.js';
-import type { Client } from '../connect.js';
-import type { Kind, Result } from '../typed-client.js';
-import { Manager } from './manager.js';
+import type { Stored, UntypedObject } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { Client } from '../connect.ts';
+import type { Kind, Result } from '../typed-client.ts';
+import { Manager } from './manager.ts';
 import {
   checkControllerDefinition,
   checkRunControllerOptions,
@@ -13,7 +13,7 @@ import {
   type ManagerOptions,
   type RunControllerOptions,
   type RunControllersOptions,
-} from './options.js';
+} from './options.ts';
 
 /**
  * Calls `reconcile` for each object at the start, and after each change to it, to an object that it

@@ -5,15 +5,15 @@ import type {
   Selectors,
   Stored,
   UntypedObject,
-} from '../../apiserver/apimachinery/local-client-types.js';
-import type { Client } from '../connect.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
+import type { Client } from '../connect.ts';
 import {
   startInformer,
   type Informer,
   type InformerEvent,
   type InformerOptions,
-} from '../list-watch/informer.js';
-import { ObjectIndex } from './object-index.js';
+} from '../list-watch/informer.ts';
+import { ObjectIndex } from './object-index.ts';
 
 export type CachedObject = Stored<UntypedObject>;
 export type Collection = KindRef & Selectors;

@@ -1,9 +1,9 @@
 // Finds out which fields a violated CEL rule of a CRD reads, from the source of the rule.
-import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import type { FieldError } from '../../apiserver/apimachinery/validation/field-error.js';
-import { memberType, isWithin, memberAt, type FieldPath } from './problem.js';
-import { resolvePath } from './violation.js';
+import type { Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import type { FieldError } from '../../apiserver/apimachinery/validation/field-error.ts';
+import { memberType, isWithin, memberAt, type FieldPath } from './problem.ts';
+import { resolvePath } from './violation.ts';
 
 type CelRule = NonNullable<FieldError['celRule']>;
 

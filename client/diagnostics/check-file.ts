@@ -4,21 +4,21 @@ import {
   parseDocument,
   parseDocuments,
   type ParsedDocument,
-} from '../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+} from '../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/object-meta.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { checkNodePorts, checkObject, type ObjectContext } from './check-object.js';
-import { checkSize } from './check-size.js';
-import { weighCrdCopies } from './crd-copies.js';
-import type { Diagnostic } from './diagnostic.js';
-import type { DocumentCache } from './document-cache.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/object-meta.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { checkNodePorts, checkObject, type ObjectContext } from './check-object.ts';
+import { checkSize } from './check-size.ts';
+import { weighCrdCopies } from './crd-copies.ts';
+import type { Diagnostic } from './diagnostic.ts';
+import type { DocumentCache } from './document-cache.ts';
 import {
   addOutcome,
   emptyResult,
@@ -26,25 +26,25 @@ import {
   withMistakes,
   type FileResult,
   type Outcome,
-} from './file-result.js';
-import { applyFix, isImprovement, withLineBreaksOf } from './fixes.js';
-import type { KindCatalog, KindName } from './kind-catalog.js';
+} from './file-result.ts';
+import { applyFix, isImprovement, withLineBreaksOf } from './fixes.ts';
+import type { KindCatalog, KindName } from './kind-catalog.ts';
 import {
   markAtPlaceholder,
   markReadingPlaceholders,
   type PlaceholderTest,
-} from './possible-placeholders.js';
-import { findPaths, hasPlaceholder, isError, type FieldPath, type Problem } from './problem.js';
-import { RepeatedObjects } from './repeated-objects.js';
-import { resolveKind } from './resolve-kind.js';
-import type { Completeness } from './root-causes.js';
-import { mentionsSecret } from './secrets.js';
-import { Locator, type KeptValue, type PlacedObject } from './locator.js';
-import { asServerSide, checkNamespace } from './server-side.js';
-import { explainSyntax } from './syntax.js';
-import { checkTypeFields, resemblesManifest, resemblesManifestText } from './type-fields.js';
-import { joinSplitHereDocuments } from './unindented-text.js';
-import { describeType, Subject } from './wording.js';
+} from './possible-placeholders.ts';
+import { findPaths, hasPlaceholder, isError, type FieldPath, type Problem } from './problem.ts';
+import { RepeatedObjects } from './repeated-objects.ts';
+import { resolveKind } from './resolve-kind.ts';
+import type { Completeness } from './root-causes.ts';
+import { mentionsSecret } from './secrets.ts';
+import { Locator, type KeptValue, type PlacedObject } from './locator.ts';
+import { asServerSide, checkNamespace } from './server-side.ts';
+import { explainSyntax } from './syntax.ts';
+import { checkTypeFields, resemblesManifest, resemblesManifestText } from './type-fields.ts';
+import { joinSplitHereDocuments } from './unindented-text.ts';
+import { describeType, Subject } from './wording.ts';
 
 export const maxDocumentLength = 16 << 20;
 /** The trials of one file's fixes check no more characters than this. Later fixes are left out. */

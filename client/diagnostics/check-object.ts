@@ -1,20 +1,20 @@
 // Checks one object of a known kind with the API server's rules.
-import { getObjects, getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
+import { getObjects, getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   stringOrEmpty,
   type Json,
   apiVersionOf,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { OfflineValidator, OfflineVerdict } from '../../apiserver/rest/offline-validator.js';
-import { findNewUses, remedy } from '../../apiserver/rest/release-rules.js';
-import { typeOf } from '../../apiserver/schema/compile-type.js';
-import { prune } from '../../apiserver/schema/prune.js';
-import { Decoding } from './decoding.js';
-import { explainViolation } from './explain-violation.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { OfflineValidator, OfflineVerdict } from '../../apiserver/rest/offline-validator.ts';
+import { findNewUses, remedy } from '../../apiserver/rest/release-rules.ts';
+import { typeOf } from '../../apiserver/schema/compile-type.ts';
+import { prune } from '../../apiserver/schema/prune.ts';
+import { Decoding } from './decoding.ts';
+import { explainViolation } from './explain-violation.ts';
 import {
   setTo,
   hasPlaceholder,
@@ -23,11 +23,11 @@ import {
   memberAt,
   type FieldPath,
   type Problem,
-} from './problem.js';
-import { selectRootCauses, type Completeness } from './root-causes.js';
-import { resolvePath, toViolation } from './violation.js';
-import { abbreviate, type Subject } from './wording.js';
-import type { FieldError } from '../../apiserver/apimachinery/validation/field-error.js';
+} from './problem.ts';
+import { selectRootCauses, type Completeness } from './root-causes.ts';
+import { resolvePath, toViolation } from './violation.ts';
+import { abbreviate, type Subject } from './wording.ts';
+import type { FieldError } from '../../apiserver/apimachinery/validation/field-error.ts';
 
 export interface ObjectContext {
   readonly catalog: OfflineValidator;

@@ -1,12 +1,12 @@
 // Checks the size of an object against the limits of etcd and of `kubectl apply`.
-import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
-import { goJson } from '../../apiserver/apimachinery/json/go-json.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/object-meta.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { isOversized, maxObjectBytes } from '../../apiserver/schema/object-size.js';
-import type { Problem } from './problem.js';
-import type { Subject } from './wording.js';
+import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.ts';
+import { goJson } from '../../apiserver/apimachinery/json/go-json.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/object-meta.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { isOversized, maxObjectBytes } from '../../apiserver/schema/object-size.ts';
+import type { Problem } from './problem.ts';
+import type { Subject } from './wording.ts';
 
 const lastAppliedKey = 'kubectl.kubernetes.io/last-applied-configuration';
 

@@ -1,9 +1,9 @@
 // A repository may keep several copies of a CRD, such as those of its earlier releases.
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { checkObject, type ObjectContext } from './check-object.js';
-import type { KindCatalog } from './kind-catalog.js';
-import { isError, type Problem } from './problem.js';
-import type { Subject } from './wording.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { checkObject, type ObjectContext } from './check-object.ts';
+import type { KindCatalog } from './kind-catalog.ts';
+import { isError, type Problem } from './problem.ts';
+import type { Subject } from './wording.ts';
 
 const countErrors = (problems: readonly Problem[]): number => problems.filter(isError).length;
 

@@ -1,12 +1,12 @@
 // Finds every unknown field and every value of a wrong type, where the server stops at the first.
 // It corrects a copy of the object as well as it can, so that the server's rules can check the rest.
-import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { cloneJson, setKey } from '../../apiserver/apimachinery/json/json.js';
+import type { Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { cloneJson, setKey } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 import {
   hasPlaceholder,
   isWithin,
@@ -15,10 +15,10 @@ import {
   parentOf,
   type FieldPath,
   type Problem,
-} from './problem.js';
-import { guessField, resembles, type Scope } from './unknown-field.js';
-import { quote, type Subject } from './wording.js';
-import { explainMismatch, fitsType } from './wrong-type.js';
+} from './problem.ts';
+import { guessField, resembles, type Scope } from './unknown-field.ts';
+import { quote, type Subject } from './wording.ts';
+import { explainMismatch, fitsType } from './wrong-type.ts';
 
 interface DecodingOptions {
   /** Allows the directives of a strategic merge patch, such as `$patch`. */

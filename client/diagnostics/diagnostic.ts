@@ -1,5 +1,5 @@
 // A mistake in a manifest, as data. These types are public, and are the shape of the JSON output.
-import type { DiagnosticCode } from './codes.js';
+import type { DiagnosticCode } from './codes.ts';
 
 export type { DiagnosticCode };
 

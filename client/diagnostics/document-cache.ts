@@ -4,14 +4,14 @@ import {
   parseAllDocuments,
   parseDocument,
   type ParsedDocument,
-} from '../../apiserver/apimachinery/document-stream.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { Release } from '../../apiserver/releases/release.js';
-import { checkObject, type ObjectContext } from './check-object.js';
-import type { Problem } from './problem.js';
-import type { Completeness } from './root-causes.js';
-import type { Subject } from './wording.js';
+} from '../../apiserver/apimachinery/document-stream.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { Release } from '../../apiserver/releases/release.ts';
+import { checkObject, type ObjectContext } from './check-object.ts';
+import type { Problem } from './problem.ts';
+import type { Completeness } from './root-causes.ts';
+import type { Subject } from './wording.ts';
 
 /** All that a verdict depends on, apart from the object. */
 interface Conditions {

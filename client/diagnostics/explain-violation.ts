@@ -1,9 +1,9 @@
 // Puts a violation into the words of a manifest's author. A hint for one rule comes with its error.
-import { isZero } from '../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import { stringOrEmpty, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { memberAt, parentOf, setTo, type Change, type FieldPath, type Problem } from './problem.js';
-import { findUnmatchedLabel, findVolumesOf, type Violation } from './violation.js';
+import { isZero } from '../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import { stringOrEmpty, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { memberAt, parentOf, setTo, type Change, type FieldPath, type Problem } from './problem.ts';
+import { findUnmatchedLabel, findVolumesOf, type Violation } from './violation.ts';
 import {
   abbreviate,
   findMisspelled,
@@ -11,7 +11,7 @@ import {
   quote,
   templateHint,
   type Subject,
-} from './wording.js';
+} from './wording.ts';
 
 const maxDetailLength = 400;
 const maxOfferedChoices = 4;

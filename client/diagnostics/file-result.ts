@@ -1,7 +1,7 @@
 // The outcome of each object of a file, and the sum of those outcomes.
-import type { Diagnostic } from './diagnostic.js';
-import type { KindName } from './kind-catalog.js';
-import { isError } from './problem.js';
+import type { Diagnostic } from './diagnostic.ts';
+import type { KindName } from './kind-catalog.ts';
+import { isError } from './problem.ts';
 
 export interface Outcome {
   /**

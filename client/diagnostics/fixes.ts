@@ -1,12 +1,12 @@
 // Turns the corrections of problems and of syntax errors into edits of the text. Each is a guess,
 // so check-file.ts keeps only those after which the document has fewer mistakes.
-import type { DocumentText } from '../../apiserver/apimachinery/document-stream.js';
-import type { SourceMap, SourceNode, Span } from '../../apiserver/apimachinery/yaml/source-map.js';
-import { columnAt, LineCounter } from '../../apiserver/apimachinery/yaml/syntax-error.js';
-import type { Diagnostic, Fix } from './diagnostic.js';
-import type { FileResult } from './file-result.js';
-import { isError, parentOf, type Change, type FieldPath } from './problem.js';
-import { abbreviate } from './wording.js';
+import type { DocumentText } from '../../apiserver/apimachinery/document-stream.ts';
+import type { SourceMap, SourceNode, Span } from '../../apiserver/apimachinery/yaml/source-map.ts';
+import { columnAt, LineCounter } from '../../apiserver/apimachinery/yaml/syntax-error.ts';
+import type { Diagnostic, Fix } from './diagnostic.ts';
+import type { FileResult } from './file-result.ts';
+import { isError, parentOf, type Change, type FieldPath } from './problem.ts';
+import { abbreviate } from './wording.ts';
 
 /** Replaces a span of the document's text. */
 interface Splice extends Span {

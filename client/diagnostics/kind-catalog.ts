@@ -1,14 +1,14 @@
 // The kinds that manifests are checked against: the built-in ones, and those of CRDs and schemas.
-import { getObjects, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
+import { getObjects, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   parseApiVersion,
   type JsonObject,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { defaultRelease, type Release } from '../../apiserver/releases/release.js';
-import { OfflineValidator } from '../../apiserver/rest/offline-validator.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { defaultRelease, type Release } from '../../apiserver/releases/release.ts';
+import { OfflineValidator } from '../../apiserver/rest/offline-validator.ts';
 
 export interface KindName {
   readonly apiVersion: string;

@@ -1,20 +1,20 @@
 // Gives the problems of one document their positions and excerpts.
-import type { DocumentText } from '../../apiserver/apimachinery/document-stream.js';
-import { getOptionalString, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { keyPath } from '../../apiserver/apimachinery/json/util.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { SourceMap, type Span } from '../../apiserver/apimachinery/yaml/source-map.js';
+import type { DocumentText } from '../../apiserver/apimachinery/document-stream.ts';
+import { getOptionalString, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { keyPath } from '../../apiserver/apimachinery/json/util.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { SourceMap, type Span } from '../../apiserver/apimachinery/yaml/source-map.ts';
 import {
   columnAt,
   LineCounter,
   YamlSyntaxError,
-} from '../../apiserver/apimachinery/yaml/syntax-error.js';
-import { printable, showInvisible } from '../../runtime/text/sanitize.js';
-import type { Diagnostic, DiagnosticRange, ExcerptLine, Fix } from './diagnostic.js';
-import { addsNoText, fixField, quoteKey } from './fixes.js';
-import { isSamePath, maxProblems, parentOf, type FieldPath, type Problem } from './problem.js';
-import { holdsSecret, isPublicField, maskMalformedKey } from './secrets.js';
-import { quote } from './wording.js';
+} from '../../apiserver/apimachinery/yaml/syntax-error.ts';
+import { printable, showInvisible } from '../../runtime/text/sanitize.ts';
+import type { Diagnostic, DiagnosticRange, ExcerptLine, Fix } from './diagnostic.ts';
+import { addsNoText, fixField, quoteKey } from './fixes.ts';
+import { isSamePath, maxProblems, parentOf, type FieldPath, type Problem } from './problem.ts';
+import { holdsSecret, isPublicField, maskMalformedKey } from './secrets.ts';
+import { quote } from './wording.ts';
 
 /** A longer line, such as that of compact JSON, is cut around its mark. */
 const maxExcerptLength = 120;

@@ -1,10 +1,10 @@
 // Finds the problems that a value such as `__HOST__` causes. Unlike `${HOST}`, such a value may also be
 // meant literally, so its problems are only marked, and the caller decides.
-import { stringOrEmpty, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { checkObject, type ObjectContext } from './check-object.js';
-import type { DiagnosticCode } from './diagnostic.js';
-import { findPaths, isSamePath, memberAt, type Problem } from './problem.js';
-import type { Subject } from './wording.js';
+import { stringOrEmpty, type JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { checkObject, type ObjectContext } from './check-object.ts';
+import type { DiagnosticCode } from './diagnostic.ts';
+import { findPaths, isSamePath, memberAt, type Problem } from './problem.ts';
+import type { Subject } from './wording.ts';
 
 export type PlaceholderTest = (text: string, options?: { mustBeWhole: boolean }) => boolean;
 

@@ -1,10 +1,10 @@
 // A problem is a mistake at a field of an object. locator.ts gives it a position in a
 // file, which makes it a diagnostic.
-import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { ownValue } from '../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import type { FieldPath } from '../../apiserver/apimachinery/yaml/source-map.js';
-import type { Diagnostic } from './diagnostic.js';
+import type { Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { ownValue } from '../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import type { FieldPath } from '../../apiserver/apimachinery/yaml/source-map.ts';
+import type { Diagnostic } from './diagnostic.ts';
 
 export type { FieldPath };
 

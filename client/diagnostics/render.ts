@@ -1,7 +1,7 @@
 // Formats diagnostics as text, in the style of a compiler.
-import { printable, showInvisible } from '../../runtime/text/sanitize.js';
-import type { Diagnostic } from './diagnostic.js';
-import { listWords } from './wording.js';
+import { printable, showInvisible } from '../../runtime/text/sanitize.ts';
+import type { Diagnostic } from './diagnostic.ts';
+import { listWords } from './wording.ts';
 
 /** SGR codes (ECMA-48). */
 const styles = {

@@ -1,9 +1,9 @@
 // Finds an object that a file or a stream has twice. kubectl applies both, so the first is lost.
-import { contentLineOf, type DocumentText } from '../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import type { Problem } from './problem.js';
-import type { Subject } from './wording.js';
+import { contentLineOf, type DocumentText } from '../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Problem } from './problem.ts';
+import type { Subject } from './wording.ts';
 
 export class RepeatedObjects {
   readonly #firstDocuments = new Map<string, DocumentText>();

@@ -1,12 +1,12 @@
 // Decides which rules an object is checked with, or why it is not checked.
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { KindCatalog, KindName } from './kind-catalog.js';
-import type { Problem } from './problem.js';
-import type { Completeness } from './root-causes.js';
-import { classifyKind } from './unknown-kind.js';
-import { abbreviate, quote } from './wording.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { KindCatalog, KindName } from './kind-catalog.ts';
+import type { Problem } from './problem.ts';
+import type { Completeness } from './root-causes.ts';
+import { classifyKind } from './unknown-kind.ts';
+import { abbreviate, quote } from './wording.ts';
 
 export type ResolvedKind =
   | { readonly type: 'known'; readonly resource: Resource }

@@ -1,11 +1,11 @@
 // Leaves out the violations that only follow from another mistake, from a value that is not known
 // yet, or from a field that kustomize may still add. It never reads the message of an error.
-import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { isZero } from '../../apiserver/apimachinery/field-accessors.js';
-import { equalJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { stringOrEmpty, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import type { Origin } from '../../apiserver/apimachinery/validation/field-error.js';
-import { mayReadField, readsOmittedField } from './cel-rules.js';
+import type { Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { isZero } from '../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson, stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
+import { stringOrEmpty, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Origin } from '../../apiserver/apimachinery/validation/field-error.ts';
+import { mayReadField, readsOmittedField } from './cel-rules.ts';
 import {
   hasPlaceholder,
   isSamePath,
@@ -13,8 +13,8 @@ import {
   memberAt,
   parentOf,
   type FieldPath,
-} from './problem.js';
-import { findUnmatchedLabel, findVolumesOf, type Violation } from './violation.js';
+} from './problem.ts';
+import { findUnmatchedLabel, findVolumesOf, type Violation } from './violation.ts';
 
 /**
  * A `partial` object may get more fields, from a kustomization's patches or from the stored object

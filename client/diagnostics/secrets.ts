@@ -1,6 +1,6 @@
 // Decides what a diagnostic may show of a document with a Secret. It reads the text, because the
 // document may not parse, or may have lost its kind through a mistake.
-import type { FieldPath } from '../../apiserver/apimachinery/yaml/source-map.js';
+import type { FieldPath } from '../../apiserver/apimachinery/yaml/source-map.ts';
 
 const secretKind = /\bkind\W{1,40}Secret(?:s|List)?\b/i;
 const dataKey = /(?:^|[{,])[ \t"']*data["']?[ \t]*:/m;

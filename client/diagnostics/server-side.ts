@@ -1,12 +1,12 @@
 // The rules that only a server-side apply has, and those of Flux, which applies that way.
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { displayElement } from '../../apiserver/patch/managed-fields/path-element.js';
-import { itemElement, ListItemError } from '../../apiserver/patch/managed-fields/typed-value.js';
-import { typeOf } from '../../apiserver/schema/compile-type.js';
-import type { ObjectContext } from './check-object.js';
-import { isError, isWithin, type FieldPath, type Problem } from './problem.js';
-import type { Subject } from './wording.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { displayElement } from '../../apiserver/patch/managed-fields/path-element.ts';
+import { itemElement, ListItemError } from '../../apiserver/patch/managed-fields/typed-value.ts';
+import { typeOf } from '../../apiserver/schema/compile-type.ts';
+import type { ObjectContext } from './check-object.ts';
+import { isError, isWithin, type FieldPath, type Problem } from './problem.ts';
+import type { Subject } from './wording.ts';
 
 /** A create accepts two items with one key in some lists, such as `env`, but an apply never does. */
 function findDuplicateItems(subject: Subject, { resource, catalog }: ObjectContext): Problem[] {

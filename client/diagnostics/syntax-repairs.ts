@@ -1,7 +1,7 @@
 // The common mistakes in YAML syntax. Each is a guess, with an edit that would correct it.
 // syntax.ts believes a guess only if the parser gets further after that edit.
-import type { DiagnosticRange } from './diagnostic.js';
-import { findUnindentedText, type UnindentedText } from './unindented-text.js';
+import type { DiagnosticRange } from './diagnostic.ts';
+import { findUnindentedText, type UnindentedText } from './unindented-text.ts';
 
 export interface Repair {
   /** The index of the line with the mistake. */

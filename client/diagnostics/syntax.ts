@@ -4,17 +4,17 @@
 import {
   parseDocument,
   type ParsedDocument,
-} from '../../apiserver/apimachinery/document-stream.js';
-import type { Json } from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/document-stream.ts';
+import type { Json } from '../../apiserver/apimachinery/kube-object.ts';
 import {
   DocumentTooLargeError,
   type YamlSyntaxError,
-} from '../../apiserver/apimachinery/yaml/syntax-error.js';
-import type { Diagnostic, DiagnosticRange } from './diagnostic.js';
-import { addsNoText, replaceLines } from './fixes.js';
-import type { Locator } from './locator.js';
-import { guessRepairs, type Repair } from './syntax-repairs.js';
-import { abbreviate } from './wording.js';
+} from '../../apiserver/apimachinery/yaml/syntax-error.ts';
+import type { Diagnostic, DiagnosticRange } from './diagnostic.ts';
+import { addsNoText, replaceLines } from './fixes.ts';
+import type { Locator } from './locator.ts';
+import { guessRepairs, type Repair } from './syntax-repairs.ts';
+import { abbreviate } from './wording.ts';
 
 const maxRepairs = 10;
 /** The guesses for one error parse no more characters than this in total. */

@@ -3,9 +3,9 @@ import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { memberAt, type Problem } from './problem.js';
-import { describeType, findMisspelled, quote } from './wording.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { memberAt, type Problem } from './problem.ts';
+import { describeType, findMisspelled, quote } from './wording.ts';
 
 const typeFields = ['apiVersion', 'kind'] as const;
 

@@ -3,7 +3,7 @@
 import {
   parseDocument,
   type ParsedDocument,
-} from '../../apiserver/apimachinery/document-stream.js';
+} from '../../apiserver/apimachinery/document-stream.ts';
 
 export interface UnindentedText {
   /** The index of the first line, and that after the last one. */

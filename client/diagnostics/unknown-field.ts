@@ -1,14 +1,14 @@
 // Guesses which field was meant by an unknown one: a misspelled field, or one of another level.
-import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { isEmpty } from '../../apiserver/apimachinery/field-accessors.js';
+import type { Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { isEmpty } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { memberAt, type Change, type FieldPath } from './problem.js';
-import { findMisspelled, foldName, listWords, quote, type Subject } from './wording.js';
-import { fitsType } from './wrong-type.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { memberAt, type Change, type FieldPath } from './problem.ts';
+import { findMisspelled, foldName, listWords, quote, type Subject } from './wording.ts';
+import { fitsType } from './wrong-type.ts';
 
 /** A map with named fields in the object. `object` is undefined if the manifest omits it. */
 export interface Scope {

@@ -1,13 +1,13 @@
 // Decides what an apiVersion and kind that the catalog does not have stand for.
-import { apiVersionOf, parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import { compareVersions } from '../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { findKindFeature } from '../../apiserver/releases/release.js';
-import { remedy } from '../../apiserver/rest/release-rules.js';
-import type { KindCatalog } from './kind-catalog.js';
-import { setTo, type Problem } from './problem.js';
-import { adviseOnRemovedKind } from './removed-kinds.js';
-import { abbreviate, findMisspelled, quote } from './wording.js';
+import { apiVersionOf, parseApiVersion } from '../../apiserver/apimachinery/kube-object.ts';
+import { compareVersions } from '../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { findKindFeature } from '../../apiserver/releases/release.ts';
+import { remedy } from '../../apiserver/rest/release-rules.ts';
+import type { KindCatalog } from './kind-catalog.ts';
+import { setTo, type Problem } from './problem.ts';
+import { adviseOnRemovedKind } from './removed-kinds.ts';
+import { abbreviate, findMisspelled, quote } from './wording.ts';
 
 export type UnknownKind =
   /** `intended` is set if the rest of the object can be checked as that resource. */

@@ -1,9 +1,9 @@
 // Finds the field of the manifest that an error of the server's rules is about.
-import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import type { FieldError } from '../../apiserver/apimachinery/validation/field-error.js';
-import { findPaths, memberAt, memberType, parentOf, type FieldPath } from './problem.js';
+import type { Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import type { FieldError } from '../../apiserver/apimachinery/validation/field-error.ts';
+import { findPaths, memberAt, memberType, parentOf, type FieldPath } from './problem.ts';
 
 export interface Violation {
   readonly error: FieldError;

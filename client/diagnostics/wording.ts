@@ -1,15 +1,15 @@
 // Names objects, fields and values in messages.
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { shorten } from '../../runtime/text/shorten.js';
-import { closestTo } from '../../runtime/text/suggest.js';
-import type { FieldPath } from './problem.js';
-import { isPublicField, maskMalformedKey } from './secrets.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { shorten } from '../../runtime/text/shorten.ts';
+import { closestTo } from '../../runtime/text/suggest.ts';
+import type { FieldPath } from './problem.ts';
+import { isPublicField, maskMalformedKey } from './secrets.ts';
 
 const maxQuotedLength = 70;
 const maxListed = 12;

@@ -1,10 +1,10 @@
 // Explains a value that does not have the type of its field, and guesses what was meant.
-import type { LeafKind, Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { isJsonNumber, isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { quantityError } from '../../apiserver/apimachinery/quantity.js';
-import { findDecodeError } from '../../apiserver/schema/decode-error.js';
-import { setTo, type Change, type FieldPath } from './problem.js';
-import { describeType, listWords, quote, templateHint, type Subject } from './wording.js';
+import type { LeafKind, Type } from '../../apiserver/apimachinery/compiled-type.ts';
+import { isJsonNumber, isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { quantityError } from '../../apiserver/apimachinery/quantity.ts';
+import { findDecodeError } from '../../apiserver/schema/decode-error.ts';
+import { setTo, type Change, type FieldPath } from './problem.ts';
+import { describeType, listWords, quote, templateHint, type Subject } from './wording.ts';
 
 export interface Mismatch {
   /** The default is `wrong-type`. */

@@ -1,7 +1,7 @@
 // Limits the time of one request. HTTP/2 pings notice a dead connection too, but HTTP/1 has none,
 // and a proxy can answer them while it forwards nothing.
-import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
-import type { Timer } from '../../runtime/time/timer.js';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.ts';
+import type { Timer } from '../../runtime/time/timer.ts';
 
 export class DeadConnectionError extends Error {
   /** A request that is aborted with an error of this name makes the transport replace its connections. */

@@ -1,6 +1,6 @@
 // The errors that informers and controllers report.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { describeFailure } from '../describe-failure.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { describeFailure } from '../describe-failure.ts';
 
 /** Prefixes the message with what failed. An ApiError keeps its code, reason and details. */
 export function inContext(context: string, cause: unknown, advice = ''): Error {

@@ -4,13 +4,13 @@ import type {
   Selectors,
   Stored,
   UntypedObject,
-} from '../../apiserver/apimachinery/local-client-types.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { checkNoMoreArguments } from '../../apiserver/object-client/check-arguments.js';
-import { assertKindRef } from '../../apiserver/object-client/target.js';
-import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import { checkNoMoreArguments } from '../../apiserver/object-client/check-arguments.ts';
+import { assertKindRef } from '../../apiserver/object-client/target.ts';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
 import {
   aFunction,
   aSignal,
@@ -19,18 +19,18 @@ import {
   checkOptionTypes,
   hasMethods,
   type OptionType,
-} from '../../runtime/options/option-validation.js';
-import { systemClock, type Clock } from '../../runtime/time/clock.js';
-import { forEachInSlices, yieldIfSliceEnded } from '../../runtime/scheduler/time-slice.js';
-import type { Client } from '../connect.js';
-import type { Result, TypedCollection } from '../typed-client.js';
-import { inContext, printError } from './errors.js';
+} from '../../runtime/options/option-validation.ts';
+import { systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { forEachInSlices, yieldIfSliceEnded } from '../../runtime/scheduler/time-slice.ts';
+import type { Client } from '../connect.ts';
+import type { Result, TypedCollection } from '../typed-client.ts';
+import { inContext, printError } from './errors.ts';
 import {
   listAndWatch,
   statusCodeOf,
   type Update,
   type WatchedCollection,
-} from './list-and-watch.js';
+} from './list-and-watch.ts';
 
 /**
  * A change to an informer's cache. The object of a deletion is the last state that is known. Here and

@@ -1,6 +1,6 @@
 // The list-and-watch loop of informers, of the library's waits and of the waiting commands. It
 // follows client-go's reflector, and "Efficient detection of changes" in Kubernetes API Concepts.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
 import type {
   ListOptions,
   ObjectList,
@@ -8,11 +8,11 @@ import type {
   Stored,
   WatchEvent,
   WatchOptions,
-} from '../../apiserver/apimachinery/local-client-types.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { withJitter } from '../jitter.js';
-import { startDeadline, withDeadline } from './deadline.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { withJitter } from '../jitter.ts';
+import { startDeadline, withDeadline } from './deadline.ts';
 
 type Page<T> = Pick<ObjectList<T>, 'items' | 'metadata'>;
 

@@ -1,10 +1,10 @@
 // Follows one object with a list and a watch, so that no intermediate state is missed. The waits of
 // the library and those of the client commands both use it.
-import type { Stored } from '../../apiserver/apimachinery/local-client-types.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { DeadConnectionError } from './deadline.js';
-import { isOutage, listAndWatch, statusCodeOf, type WatchedCollection } from './list-and-watch.js';
-import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.js';
+import type { Stored } from '../../apiserver/apimachinery/local-client-types.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { DeadConnectionError } from './deadline.ts';
+import { isOutage, listAndWatch, statusCodeOf, type WatchedCollection } from './list-and-watch.ts';
+import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.ts';
 
 /**
  * Yields the object's current state, even if the signal has aborted, and every later one until it

@@ -1,6 +1,6 @@
 // An error in a manifest that has both forms: one line for scripts, and diagnostics for people.
-import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
+import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.ts';
+import type { Diagnostic } from '../diagnostics/diagnostic.ts';
 
 export class DiagnosedError extends ManifestError {
   readonly diagnostics: readonly Diagnostic[];

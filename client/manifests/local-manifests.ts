@@ -1,11 +1,11 @@
 // Reads the manifests that -f names from this machine's files, standard input or a URL.
 import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { expandGlob, findManifestFiles } from '../../runtime/files/glob.js';
-import { hideUrlSecrets } from '../../runtime/text/sanitize.js';
-import { readInputFile, readInputStream } from '../../runtime/files/read-input.js';
-import type { ManifestInputs } from './manifests.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { expandGlob, findManifestFiles } from '../../runtime/files/glob.ts';
+import { hideUrlSecrets } from '../../runtime/text/sanitize.ts';
+import { readInputFile, readInputStream } from '../../runtime/files/read-input.ts';
+import type { ManifestInputs } from './manifests.ts';
 
 export const localInputs: ManifestInputs = {
   exists: existsSync,
@@ -69,7 +69,7 @@ async function* readSkipped(
 
 async function readUrl(url: string): Promise<Uint8Array> {
   // Most commands read no URL, and start faster without this module.
-  const { download } = await import('../../runtime/net/download.js');
+  const { download } = await import('../../runtime/net/download.ts');
   return download(url).catch((cause: unknown) => {
     throw new Error(`cannot read ${hideUrlSecrets(url)}: ${errorMessage(cause)}`, { cause });
   });

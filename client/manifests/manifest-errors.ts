@@ -1,44 +1,44 @@
 // Explains why a manifest could not be read or was rejected, with the diagnostics of `validate`.
 // This loads the server's rules, so the client commands import it only after an error.
-import type { StatusCause } from '../../apiserver/apimachinery/api-error.js';
-import { parseDocuments } from '../../apiserver/apimachinery/document-stream.js';
-import { JsonSyntaxError, parseJson } from '../../apiserver/apimachinery/json/json.js';
-import { keyPath } from '../../apiserver/apimachinery/json/util.js';
+import type { StatusCause } from '../../apiserver/apimachinery/api-error.ts';
+import { parseDocuments } from '../../apiserver/apimachinery/document-stream.ts';
+import { JsonSyntaxError, parseJson } from '../../apiserver/apimachinery/json/json.ts';
+import { keyPath } from '../../apiserver/apimachinery/json/util.ts';
 import {
   stringOrEmpty,
   type Json,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 import {
   describeSource,
   type ManifestError,
   type SourceManifest,
-} from '../../apiserver/apimachinery/manifest-reader.js';
-import { redactIfSecret } from '../../apiserver/apimachinery/redacted.js';
+} from '../../apiserver/apimachinery/manifest-reader.ts';
+import { redactIfSecret } from '../../apiserver/apimachinery/redacted.ts';
 import {
   isFieldErrorReason,
   type FieldError,
-} from '../../apiserver/apimachinery/validation/field-error.js';
-import { typeOf } from '../../apiserver/schema/compile-type.js';
-import { advisePattern } from '../../apiserver/schema/structural/value-validation/scalars.js';
-import { ServerError } from '../api-client.js';
-import { describeFailure } from '../describe-failure.js';
-import { checkFile } from '../diagnostics/check-file.js';
-import { checkObject, findFieldErrors, type ObjectContext } from '../diagnostics/check-object.js';
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { explainViolation } from '../diagnostics/explain-violation.js';
-import { KindCatalog } from '../diagnostics/kind-catalog.js';
-import { Locator } from '../diagnostics/locator.js';
-import { maxProblems, parentOf, type FieldPath, type Problem } from '../diagnostics/problem.js';
-import { describeDiagnostic } from '../diagnostics/render.js';
-import { selectRootCauses } from '../diagnostics/root-causes.js';
-import { classifyKind } from '../diagnostics/unknown-kind.js';
-import { resolvePath, toViolation } from '../diagnostics/violation.js';
-import { quote, Subject } from '../diagnostics/wording.js';
-import { UnknownKindError } from '../rest-mapper.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import { DiagnosedError } from './diagnosed-error.js';
-import { findMergeCauses } from './merge-causes.js';
+} from '../../apiserver/apimachinery/validation/field-error.ts';
+import { typeOf } from '../../apiserver/schema/compile-type.ts';
+import { advisePattern } from '../../apiserver/schema/structural/value-validation/scalars.ts';
+import { ServerError } from '../api-client.ts';
+import { describeFailure } from '../describe-failure.ts';
+import { checkFile } from '../diagnostics/check-file.ts';
+import { checkObject, findFieldErrors, type ObjectContext } from '../diagnostics/check-object.ts';
+import type { Diagnostic } from '../diagnostics/diagnostic.ts';
+import { explainViolation } from '../diagnostics/explain-violation.ts';
+import { KindCatalog } from '../diagnostics/kind-catalog.ts';
+import { Locator } from '../diagnostics/locator.ts';
+import { maxProblems, parentOf, type FieldPath, type Problem } from '../diagnostics/problem.ts';
+import { describeDiagnostic } from '../diagnostics/render.ts';
+import { selectRootCauses } from '../diagnostics/root-causes.ts';
+import { classifyKind } from '../diagnostics/unknown-kind.ts';
+import { resolvePath, toViolation } from '../diagnostics/violation.ts';
+import { quote, Subject } from '../diagnostics/wording.ts';
+import { UnknownKindError } from '../rest-mapper.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import { DiagnosedError } from './diagnosed-error.ts';
+import { findMergeCauses } from './merge-causes.ts';
 
 // These patterns match the messages of kube-apiserver.
 /** The server could not decode the object. It then reports only one mistake, and often no field. */

@@ -1,10 +1,10 @@
 // Reads the manifests that -f names, and determines which API object each one addresses.
 import { basename, dirname } from 'node:path';
-import { checkName, type ServedResource } from '../rest-mapper.js';
-import { inApplyOrder } from '../apply/apply-order.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ManifestBudget } from '../../apiserver/apimachinery/manifest-budget.js';
+import { checkName, type ServedResource } from '../rest-mapper.ts';
+import { inApplyOrder } from '../apply/apply-order.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { ManifestBudget } from '../../apiserver/apimachinery/manifest-budget.ts';
 import {
   decodeText,
   describeSource,
@@ -13,13 +13,13 @@ import {
   toManifests,
   type DocumentWithText,
   type SourceManifest,
-} from '../../apiserver/apimachinery/manifest-reader.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { findEncodingError } from '../../apiserver/apimachinery/text-encoding.js';
-import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
-import type { Diagnostic } from '../diagnostics/diagnostic.js';
-import { describeDiagnostic } from '../diagnostics/render.js';
-import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
+} from '../../apiserver/apimachinery/manifest-reader.ts';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
+import { findEncodingError } from '../../apiserver/apimachinery/text-encoding.ts';
+import { valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { Diagnostic } from '../diagnostics/diagnostic.ts';
+import { describeDiagnostic } from '../diagnostics/render.ts';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.ts';
 
 export interface ManifestSet {
   /** The objects of all valid files, in the order in which to apply them. */
@@ -122,7 +122,7 @@ async function readManifestFile(
     if (/^kustomization(?:\.ya?ml)?$/i.test(basename(name)))
       throw new ManifestError(advice, { cause });
     if (!(cause instanceof ManifestError)) throw cause;
-    throw (await import('./manifest-errors.js')).describeReadError(cause, name, decodeText(bytes));
+    throw (await import('./manifest-errors.ts')).describeReadError(cause, name, decodeText(bytes));
   }
   if (manifests.some(({ object }) => object.apiVersion.startsWith('kustomize.config.k8s.io/')))
     throw new ManifestError(advice);
@@ -153,7 +153,7 @@ async function warnOfRepeatedKeys(
     rejectsMergedObjects = rejectsLostContent,
   }: ManifestInputs,
 ): Promise<void> {
-  const { Locator } = await import('../diagnostics/locator.js');
+  const { Locator } = await import('../diagnostics/locator.ts');
   const locator = new Locator(name, parsed);
   if (rejectsMergedObjects === true && locator.mergesObjects) {
     throw new ManifestError(

@@ -1,11 +1,11 @@
 // The server validates the result of merging a manifest into the live object. This finds the errors
 // that only the merge has, so that no line of the manifest is blamed for them.
-import { ApiError, type StatusCause } from '../../apiserver/apimachinery/api-error.js';
-import { runToCompletion } from '../../apiserver/apimachinery/incremental.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.js';
-import { typeOf } from '../../apiserver/schema/compile-type.js';
-import { findFieldErrors, type ObjectContext } from '../diagnostics/check-object.js';
+import { ApiError, type StatusCause } from '../../apiserver/apimachinery/api-error.ts';
+import { runToCompletion } from '../../apiserver/apimachinery/incremental.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { applyStrategicMergePatch } from '../../apiserver/patch/strategic-merge.ts';
+import { typeOf } from '../../apiserver/schema/compile-type.ts';
+import { findFieldErrors, type ObjectContext } from '../diagnostics/check-object.ts';
 
 /** A merge can move the items of a list, so their indexes are ignored. */
 const ruleOf = ({ reason = '', field = '' }: StatusCause): string =>

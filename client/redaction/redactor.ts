@@ -1,14 +1,14 @@
 // Removes Secret values, tokens and private keys from the text and the objects of a report.
 import { stripVTControlCharacters } from 'node:util';
-import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
+import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../runtime/collections/collections.js';
-import { encodingsOf, partsOf } from './secret-forms.js';
-import { escapeRegExp } from '../../runtime/text/escape-regexp.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { append } from '../../runtime/collections/collections.ts';
+import { encodingsOf, partsOf } from './secret-forms.ts';
+import { escapeRegExp } from '../../runtime/text/escape-regexp.ts';
 
 /** A shorter value is hidden in its Secret, but cannot be recognized in other text. */
 const minLength = 4;

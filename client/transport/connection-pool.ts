@@ -1,17 +1,17 @@
 // The connections of one client certificate. A request uses any that has capacity, or opens one.
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { SharedTask } from '../shared-task.js';
+import { SharedTask } from '../shared-task.ts';
 import {
   connectionLostError,
   RequestRefusedError,
   type Connection,
   type ConnectionRequest,
   type ConnectionResponse,
-} from './connection.js';
-import { dial, type DialOptions } from './dial.js';
-import { Http1Connection } from './http1-connection.js';
-import { Http2Connection } from './http2-connection.js';
+} from './connection.ts';
+import { dial, type DialOptions } from './dial.ts';
+import { Http1Connection } from './http1-connection.ts';
+import { Http2Connection } from './http2-connection.ts';
 
 /** A server refuses the requests that crossed its GOAWAY frame. */
 const maxAttempts = 3;

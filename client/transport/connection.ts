@@ -1,7 +1,7 @@
 // One connection to an API server, in either version of HTTP.
-import type { RequestHeaders } from '../../apiserver/kubeconfig/connection.js';
-import type { Timer } from '../../runtime/time/timer.js';
-import { ConnectionLostError, type HttpRequest } from './transport.js';
+import type { RequestHeaders } from '../../apiserver/kubeconfig/connection.ts';
+import type { Timer } from '../../runtime/time/timer.ts';
+import { ConnectionLostError, type HttpRequest } from './transport.ts';
 
 /** A request with its credentials, and with the full path. */
 export interface ConnectionRequest extends Omit<HttpRequest, 'headers'> {

@@ -4,9 +4,9 @@ import {
   readCredentials,
   type Credentials,
   type ServerEndpoint,
-} from '../../apiserver/kubeconfig/connection.js';
-import type { ExpiringCredentials } from './exec-plugin.js';
-import type { ClientConfig, User } from './kubeconfig-loader.js';
+} from '../../apiserver/kubeconfig/connection.ts';
+import type { ExpiringCredentials } from './exec-plugin.ts';
+import type { ClientConfig, User } from './kubeconfig-loader.ts';
 
 /** The kubelet rotates a Pod's token. client-go caches each kind of file for the same time. */
 const tokenFileMaxAgeMs = 60_000;
@@ -32,7 +32,7 @@ export async function obtainCredentials(
   if (user.exec === undefined || Object.keys(credentials).length > 0)
     return { ...ofUrl, ...credentials, expiresAtMs: Date.now() + (fileMaxAgeMs(user) ?? Infinity) };
   // Most kubeconfigs have no plugin, so their commands start without node:child_process.
-  const { runExecPlugin } = await import('./exec-plugin.js');
+  const { runExecPlugin } = await import('./exec-plugin.ts');
   return { ...ofUrl, ...(await runExecPlugin(user.exec, cluster, ca, signal)) };
 }
 

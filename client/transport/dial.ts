@@ -2,11 +2,11 @@
 import { once } from 'node:events';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import type { ServerEndpoint } from '../../apiserver/kubeconfig/connection.js';
-import { forwardAbort } from '../../runtime/concurrency/forward-abort.js';
-import { openTunnel } from '../../runtime/net/proxy.js';
-import type { Timer } from '../../runtime/time/timer.js';
-import { connectionLostError, isReset } from './connection.js';
+import type { ServerEndpoint } from '../../apiserver/kubeconfig/connection.ts';
+import { forwardAbort } from '../../runtime/concurrency/forward-abort.ts';
+import { openTunnel } from '../../runtime/net/proxy.ts';
+import type { Timer } from '../../runtime/time/timer.ts';
+import { connectionLostError, isReset } from './connection.ts';
 
 const connectTimeoutMs = 30_000;
 /** The kernel accepts connections for a frozen server, so the handshake is the first sign of it. */

@@ -4,14 +4,14 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { isatty } from 'node:tty';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import type { Credentials } from '../../apiserver/kubeconfig/connection.js';
-import type { Cluster, ExecConfig } from '../../apiserver/kubeconfig/kubeconfig.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { toInvocation } from '../../runtime/process/programs.js';
-import { applyPluginPolicy } from './plugin-policy.js';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { Credentials } from '../../apiserver/kubeconfig/connection.ts';
+import type { Cluster, ExecConfig } from '../../apiserver/kubeconfig/kubeconfig.ts';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.ts';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { toInvocation } from '../../runtime/process/programs.ts';
+import { applyPluginPolicy } from './plugin-policy.ts';
 
 const group = 'client.authentication.k8s.io';
 

@@ -10,18 +10,18 @@ import {
   type Credentials,
   type RequestHeaders,
   type ServerEndpoint,
-} from '../../apiserver/kubeconfig/connection.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import { chooseProxy, parseProxyUrl } from '../../runtime/net/proxy.js';
-import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
-import { systemTimer, type Timer } from '../../runtime/time/timer.js';
-import { ApiClient, kubectlMaxRetries } from '../api-client.js';
-import { SharedTask } from '../shared-task.js';
-import { ConnectionPool } from './connection-pool.js';
-import { headerValues, type ConnectionResponse } from './connection.js';
-import { fileMaxAgeMs, obtainCredentials } from './credentials.js';
-import { readClientConfig, type ClientConfig } from './kubeconfig-loader.js';
-import type { ClientTransport, HttpRequest, HttpResponse } from './transport.js';
+} from '../../apiserver/kubeconfig/connection.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import { chooseProxy, parseProxyUrl } from '../../runtime/net/proxy.ts';
+import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.ts';
+import { systemTimer, type Timer } from '../../runtime/time/timer.ts';
+import { ApiClient, kubectlMaxRetries } from '../api-client.ts';
+import { SharedTask } from '../shared-task.ts';
+import { ConnectionPool } from './connection-pool.ts';
+import { headerValues, type ConnectionResponse } from './connection.ts';
+import { fileMaxAgeMs, obtainCredentials } from './credentials.ts';
+import { readClientConfig, type ClientConfig } from './kubeconfig-loader.ts';
+import type { ClientTransport, HttpRequest, HttpResponse } from './transport.ts';
 
 const maxRedirects = 10;
 /** An exec plugin that waits for a login takes longer than the timeout of a request. */

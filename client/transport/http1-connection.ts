@@ -10,7 +10,7 @@ import {
   type ConnectionDeps,
   type ConnectionRequest,
   type ConnectionResponse,
-} from './connection.js';
+} from './connection.ts';
 
 /** As in client-go. A NAT or a load balancer forgets an idle connection without telling either end. */
 const idleTimeoutMs = 90_000;

@@ -10,7 +10,7 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { clearImmediate, setImmediate } from 'node:timers';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
 import {
   connectionLostError,
   hasTimedOut,
@@ -19,9 +19,9 @@ import {
   type ConnectionDeps,
   type ConnectionRequest,
   type ConnectionResponse,
-} from './connection.js';
-import { handshakeTimeoutMs } from './dial.js';
-import { ConnectionLostError } from './transport.js';
+} from './connection.ts';
+import { handshakeTimeoutMs } from './dial.ts';
+import { ConnectionLostError } from './transport.ts';
 
 const pingAfterIdleMs = 30_000;
 const pingTimeoutMs = 15_000;

@@ -9,9 +9,9 @@ import {
   resolveCurrentContext,
   type ClientConfig,
   type Kubeconfig,
-} from '../../apiserver/kubeconfig/kubeconfig.js';
+} from '../../apiserver/kubeconfig/kubeconfig.ts';
 
-export type { ClientConfig, Cluster, User } from '../../apiserver/kubeconfig/kubeconfig.js';
+export type { ClientConfig, Cluster, User } from '../../apiserver/kubeconfig/kubeconfig.ts';
 
 export const localKubeconfig = join('frontdesk-data', 'kubeconfig');
 const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';

@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { findProgram } from '../../runtime/process/programs.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.ts';
+import { findProgram } from '../../runtime/process/programs.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
 
 /**
  * Returns the program to run for a plugin's command. Under an allowlist, that is the path that was

@@ -1,27 +1,27 @@
 // The client with which controllers read and delete the objects of extension API servers. The
 // backend authorizes the controller's user, as it does for kube-controller-manager.
 import type { IncomingMessage } from 'node:http';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { ApiError, serviceUnavailable } from '../../apiserver/apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
+import { ApiError, serviceUnavailable } from '../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
 import type {
   AggregatedClient,
   AggregatedRef,
   AggregatedResource,
-} from '../../controllers/framework/aggregated-apis.js';
-import { readText, send } from '../../apiserver/http/proxy/backend-request.js';
-import { identityHeaders } from '../../apiserver/http/proxy/headers.js';
-import { toRequestTarget } from '../../apiserver/http/proxy/reverse-proxy.js';
+} from '../../controllers/framework/aggregated-apis.ts';
+import { readText, send } from '../../apiserver/http/proxy/backend-request.ts';
+import { identityHeaders } from '../../apiserver/http/proxy/headers.ts';
+import { toRequestTarget } from '../../apiserver/http/proxy/reverse-proxy.ts';
 import {
   getBool,
   getObject,
   getObjects,
   getString,
   getStrings,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import { parseObject } from './documents.js';
-import { maxResponseBytes, messageOf, withTimeout, type Endpoint } from './extension-server.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import { parseObject } from './documents.ts';
+import { maxResponseBytes, messageOf, withTimeout, type Endpoint } from './extension-server.ts';
 
 const requestTimeoutMs = 10_000;
 const pageSize = '500';

@@ -1,35 +1,35 @@
 // Routes the group versions that APIServices register to their extension API servers. Every server
 // of a cluster checks the backends itself. It is loaded only with --enable-aggregation.
 import { setImmediate } from 'node:timers';
-import { ApiError, serviceUnavailable } from '../../apiserver/apimachinery/api-error.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import type { FrontProxyOptions } from '../../apiserver/auth/authentication/request-header.js';
+import { ApiError, serviceUnavailable } from '../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import type { FrontProxyOptions } from '../../apiserver/auth/authentication/request-header.ts';
 import type {
   AggregatedApis,
   AggregatedClient,
   AggregatedResource,
-} from '../../controllers/framework/aggregated-apis.js';
-import { stopOnAbort } from '../../controllers/framework/leader-election.js';
-import type { AggregatedVersion } from '../../apiserver/http/proxy/aggregated-documents.js';
-import { BackendError } from '../../apiserver/http/proxy/backend-request.js';
-import { identityHeaders } from '../../apiserver/http/proxy/headers.js';
-import { forward, forwardedHeaders, toReply } from '../../apiserver/http/proxy/reverse-proxy.js';
-import type { Reply, RequestContext } from '../../apiserver/http/request-context.js';
-import { textReply } from '../../apiserver/http/response/util.js';
-import { compareVersions } from '../../apiserver/kinds/resource-registry.js';
+} from '../../controllers/framework/aggregated-apis.ts';
+import { stopOnAbort } from '../../controllers/framework/leader-election.ts';
+import type { AggregatedVersion } from '../../apiserver/http/proxy/aggregated-documents.ts';
+import { BackendError } from '../../apiserver/http/proxy/backend-request.ts';
+import { identityHeaders } from '../../apiserver/http/proxy/headers.ts';
+import { forward, forwardedHeaders, toReply } from '../../apiserver/http/proxy/reverse-proxy.ts';
+import type { Reply, RequestContext } from '../../apiserver/http/request-context.ts';
+import { textReply } from '../../apiserver/http/response/util.ts';
+import { compareVersions } from '../../apiserver/kinds/resource-registry.ts';
 import {
   getObject,
   getString,
   getStrings,
   isSet,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import { createAggregatedClient } from './aggregated-client.js';
-import { ExtensionServer, type ExtensionServerDeps } from './extension-server.js';
-import { missingServiceReason, type CheckResult } from './resolve-service.js';
-import type { ControllerApi } from '../../controllers/framework/controller-api.js';
-import { listerFor } from '../../controllers/framework/listed-kinds.js';
-import type { Informer } from '../../apiserver/storage/informer.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import { createAggregatedClient } from './aggregated-client.ts';
+import { ExtensionServer, type ExtensionServerDeps } from './extension-server.ts';
+import { missingServiceReason, type CheckResult } from './resolve-service.ts';
+import type { ControllerApi } from '../../controllers/framework/controller-api.ts';
+import { listerFor } from '../../controllers/framework/listed-kinds.ts';
+import type { Informer } from '../../apiserver/storage/informer.ts';
 
 export interface AggregatorDeps extends Pick<
   ExtensionServerDeps,

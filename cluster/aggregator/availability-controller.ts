@@ -1,12 +1,12 @@
 // Writes the leader's view of each backend to the Available condition of its APIService.
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { loopbackIdentity } from '../../controllers/framework/client.js';
-import { startReconciler } from '../../controllers/framework/reconcile/start-reconciler.js';
-import { update } from '../../controllers/framework/reconcile/writes.js';
-import type { Controller, ControllerContext } from '../../controllers/framework/types.js';
-import { localAvailability } from '../../apiserver/kinds/apiregistration/local-api-services.js';
-import { getObjects, isSet } from '../../apiserver/apimachinery/field-accessors.js';
-import type { Aggregator } from './aggregator.js';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import { loopbackIdentity } from '../../controllers/framework/client.ts';
+import { startReconciler } from '../../controllers/framework/reconcile/start-reconciler.ts';
+import { update } from '../../controllers/framework/reconcile/writes.ts';
+import type { Controller, ControllerContext } from '../../controllers/framework/types.ts';
+import { localAvailability } from '../../apiserver/kinds/apiregistration/local-api-services.ts';
+import { getObjects, isSet } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { Aggregator } from './aggregator.ts';
 
 export const availabilityController = (aggregator: Aggregator): Controller => ({
   name: 'apiservice-availability',

@@ -1,24 +1,24 @@
 // Reads the discovery and OpenAPI documents of an extension API server. Only well-formed parts are
 // kept, because they are merged into documents that every client parses.
-import { ownValue } from '../../apiserver/apimachinery/json/json.js';
+import { ownValue } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 import type {
   SwaggerOperation,
   SwaggerParameter,
-} from '../../apiserver/http/openapi/swagger-document.js';
-import type { SwaggerPart } from '../../apiserver/http/proxy/aggregated-documents.js';
-import type { GroupVersion } from '../../apiserver/kinds/apiregistration/local-api-services.js';
+} from '../../apiserver/http/openapi/swagger-document.ts';
+import type { SwaggerPart } from '../../apiserver/http/proxy/aggregated-documents.ts';
+import type { GroupVersion } from '../../apiserver/kinds/apiregistration/local-api-services.ts';
 import {
   getBool,
   getObject,
   getObjects,
   getString,
   getStrings,
-} from '../../apiserver/apimachinery/field-accessors.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
 
 /** @throws Error if the text is not a JSON object. */
 export function parseObject(text: string): JsonObject {

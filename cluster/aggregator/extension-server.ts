@@ -2,34 +2,34 @@
 // no request for discovery or OpenAPI ever waits for it.
 import { Agent } from 'node:https';
 import { isDeepStrictEqual } from 'node:util';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { mastersGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import type { AggregatedVersion } from '../../apiserver/http/proxy/aggregated-documents.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { mastersGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import type { AggregatedVersion } from '../../apiserver/http/proxy/aggregated-documents.ts';
 import {
   authorityOf,
   readText,
   send,
   type Backend,
-} from '../../apiserver/http/proxy/backend-request.js';
-import { identityHeaders } from '../../apiserver/http/proxy/headers.js';
-import { toRequestTarget } from '../../apiserver/http/proxy/reverse-proxy.js';
-import { validateCaBundle } from '../../apiserver/kinds/validation/certificate-data.js';
-import { getInt, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KeyPair } from '../../apiserver/pki/certificates.js';
-import type { ServiceLookup } from '../../apiserver/webhook-client/service-resolver.js';
+} from '../../apiserver/http/proxy/backend-request.ts';
+import { identityHeaders } from '../../apiserver/http/proxy/headers.ts';
+import { toRequestTarget } from '../../apiserver/http/proxy/reverse-proxy.ts';
+import { validateCaBundle } from '../../apiserver/kinds/validation/certificate-data.ts';
+import { getInt, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KeyPair } from '../../apiserver/pki/certificates.ts';
+import type { ServiceLookup } from '../../apiserver/webhook-client/service-resolver.ts';
 import {
   tlsOptionsFor,
   type WebhookTlsConfig,
-} from '../../apiserver/webhook-client/webhook-agent.js';
-import { sleep, systemClock, type Clock } from '../../runtime/time/clock.js';
-import { parseObject, readOpenApiV3Url, readResources, readSwagger } from './documents.js';
+} from '../../apiserver/webhook-client/webhook-agent.ts';
+import { sleep, systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { parseObject, readOpenApiV3Url, readResources, readSwagger } from './documents.ts';
 import {
   missingEndpointsReasons,
   resolveService,
   simulatedReason,
   type CheckResult,
-} from './resolve-service.js';
+} from './resolve-service.ts';
 
 export interface ExtensionServerDeps {
   readonly clock: Clock;

@@ -1,18 +1,18 @@
 // Finds the addresses of an APIService's Service. It follows the rules for webhooks, and explains a
 // failure with kube-apiserver's reasons.
-import { hostAndPort } from '../../runtime/net/host-and-port.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
+import { hostAndPort } from '../../runtime/net/host-and-port.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
 import {
   getBool,
   getInt,
   getObjects,
   getString,
-} from '../../apiserver/apimachinery/field-accessors.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   readyEndpoints,
   type ServiceLookup,
-} from '../../apiserver/webhook-client/service-resolver.js';
-import type { WebhookTlsConfig } from '../../apiserver/webhook-client/webhook-agent.js';
+} from '../../apiserver/webhook-client/service-resolver.ts';
+import type { WebhookTlsConfig } from '../../apiserver/webhook-client/webhook-agent.ts';
 
 export interface Address {
   readonly host: string;

@@ -4,9 +4,9 @@ import {
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../runtime/options/flag-parser.js';
-import { admissionPlugins, integerIn } from './parser/value-parsers.js';
-import { fileFlag, listFlag } from './parser/flag-builders.js';
+} from '../../runtime/options/flag-parser.ts';
+import { admissionPlugins, integerIn } from './parser/value-parsers.ts';
+import { fileFlag, listFlag } from './parser/flag-builders.ts';
 
 const maxSeconds = 2 ** 31 - 1;
 

@@ -1,7 +1,7 @@
 // Flags for the audit log's destination, policy and rotation.
-import { requireFlag, type FlagTable, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { boolean, integerIn } from './parser/value-parsers.js';
-import { fileFlag } from './parser/flag-builders.js';
+import { requireFlag, type FlagTable, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { boolean, integerIn } from './parser/value-parsers.ts';
+import { fileFlag } from './parser/flag-builders.ts';
 
 export const auditFlags = {
   'audit-log-path': fileFlag(

@@ -1,7 +1,7 @@
 // Builds the authentication configuration from flags. Conflicting flags cause a UsageError with
 // kube-apiserver's message.
-import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import type { authenticationFlags } from './authentication-flags.js';
+import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import type { authenticationFlags } from './authentication-flags.ts';
 
 export interface AuthenticationConfig {
   /** The path from --authentication-config. */

@@ -1,8 +1,8 @@
 // Flags for external authenticators: OIDC issuers and the TokenReview webhook.
-import { dayMs } from '../../runtime/time/time-units.js';
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
-import { claimValues, durationIn, oneOf, signingAlgorithms } from './parser/value-parsers.js';
-import { fileFlag, textFlag, listFlag } from './parser/flag-builders.js';
+import { dayMs } from '../../runtime/time/time-units.ts';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
+import { claimValues, durationIn, oneOf, signingAlgorithms } from './parser/value-parsers.ts';
+import { fileFlag, textFlag, listFlag } from './parser/flag-builders.ts';
 
 export const authenticationFlags = {
   'authentication-config': fileFlag(

@@ -1,18 +1,18 @@
 // Flags that select and configure authorizers.
-import { dayMs } from '../../runtime/time/time-units.js';
+import { dayMs } from '../../runtime/time/time-units.ts';
 import {
   requireFlag,
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../runtime/options/flag-parser.js';
+} from '../../runtime/options/flag-parser.ts';
 import {
   authorizationModes,
   durationIn,
   oneOf,
   type AuthorizationMode,
-} from './parser/value-parsers.js';
-import { fileFlag, listFlag } from './parser/flag-builders.js';
+} from './parser/value-parsers.ts';
+import { fileFlag, listFlag } from './parser/flag-builders.ts';
 
 export const authorizationFlags = {
   'authorization-mode': listFlag(

@@ -1,9 +1,9 @@
 // Parses --auto-compaction-mode and --auto-compaction-retention as etcd does. A plain number means
 // hours in periodic mode and revisions in revision mode. 0 disables auto-compaction.
-import { hourMs } from '../../runtime/time/time-units.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import type { AutoCompactionPolicy } from '../../store/index.js';
+import { hourMs } from '../../runtime/time/time-units.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { parseGoDuration } from '../../apiserver/apimachinery/duration.ts';
+import type { AutoCompactionPolicy } from '../../store/index.ts';
 
 /** Ten years. A longer retention indicates a wrong unit. */
 const maxRetentionMs = 10 * 365 * 24 * hourMs;

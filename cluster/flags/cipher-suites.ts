@@ -1,6 +1,6 @@
 // Translates Go's TLS cipher suite names to OpenSSL's. As in Go, TLS 1.3 suites are not
 // configurable, so their names are accepted and ignored.
-import { list } from './parser/value-parsers.js';
+import { list } from './parser/value-parsers.ts';
 
 const suites = new Set(
   `TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA

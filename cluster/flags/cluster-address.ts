@@ -1,8 +1,8 @@
 // --cluster-address changes the defaults of the flags that a member on a machine of its own needs, so
 // any of them that is given explicitly still wins.
 import { hostname } from 'node:os';
-import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { flags } from './server-flags.js';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { flags } from './server-flags.ts';
 
 const peerPort = 2380;
 /** A load balancer that checks /readyz every second has removed the member by then. */

@@ -1,39 +1,39 @@
 // Builds the validated server configuration from flags, environment variables or library options.
 // The flags are defined in server-flags.ts.
 import { join } from 'node:path';
-import { isIgnoredGate, releaseWithGates } from './feature-gates.js';
+import { isIgnoredGate, releaseWithGates } from './feature-gates.ts';
 import {
   envVariableName,
   requireFlag,
   parseArguments,
   UsageError,
   type FlagValues,
-} from '../../runtime/options/flag-parser.js';
-import { auditConfig, type AuditConfig } from './audit-flags.js';
-import { admissionConfig, type AdmissionConfig } from './admission-flags.js';
-import { servesStorageMigration } from './runtime-config.js';
-import { etcdConfig, type EtcdConfig } from './etcd-config.js';
-import { authorizationConfig, type AuthorizationConfig } from './authorization-flags.js';
-import type { AuthorizationMode } from './parser/value-parsers.js';
+} from '../../runtime/options/flag-parser.ts';
+import { auditConfig, type AuditConfig } from './audit-flags.ts';
+import { admissionConfig, type AdmissionConfig } from './admission-flags.ts';
+import { servesStorageMigration } from './runtime-config.ts';
+import { etcdConfig, type EtcdConfig } from './etcd-config.ts';
+import { authorizationConfig, type AuthorizationConfig } from './authorization-flags.ts';
+import type { AuthorizationMode } from './parser/value-parsers.ts';
 import {
   aggregationConfig,
   kubeletConfig,
   type AggregationConfig,
   type KubeletConfig,
-} from './proxy-flags.js';
-import { frontProxyConfig, type FrontProxyConfig } from './request-header-flags.js';
-import { flags } from './server-flags.js';
-import { describeSharedFlags } from './flag-classes.js';
-import { flagsForClusterAddress } from './cluster-address.js';
-import { isSecure } from './parser/url-parsers.js';
-import { checkStorePorts } from './store-ports.js';
-import { memberConfig, type MemberConfig } from './member-config.js';
-import { authenticationConfig, type AuthenticationConfig } from './authentication-config.js';
-import type { Release } from '../../apiserver/releases/release.js';
+} from './proxy-flags.ts';
+import { frontProxyConfig, type FrontProxyConfig } from './request-header-flags.ts';
+import { flags } from './server-flags.ts';
+import { describeSharedFlags } from './flag-classes.ts';
+import { flagsForClusterAddress } from './cluster-address.ts';
+import { isSecure } from './parser/url-parsers.ts';
+import { checkStorePorts } from './store-ports.ts';
+import { memberConfig, type MemberConfig } from './member-config.ts';
+import { authenticationConfig, type AuthenticationConfig } from './authentication-config.ts';
+import type { Release } from '../../apiserver/releases/release.ts';
 
-export { flags } from './server-flags.js';
-export type { MemberConfig } from './member-config.js';
-export { UsageError } from '../../runtime/options/flag-parser.js';
+export { flags } from './server-flags.ts';
+export type { MemberConfig } from './member-config.ts';
+export { UsageError } from '../../runtime/options/flag-parser.ts';
 
 export interface Config {
   readonly bindAddress: string;

@@ -1,7 +1,7 @@
 // Builds the configuration for connecting to an external etcd.
-import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import type { etcdFlags } from './etcd-flags.js';
-import type { MemberConfig } from './member-config.js';
+import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import type { etcdFlags } from './etcd-flags.ts';
+import type { MemberConfig } from './member-config.ts';
 
 export interface EtcdConfig {
   readonly endpoints: readonly string[];

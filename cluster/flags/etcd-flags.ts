@@ -1,8 +1,8 @@
 // Flags for using an external etcd. Their names and meanings follow kube-apiserver.
-import { dayMs } from '../../runtime/time/time-units.js';
-import { etcdServers, durationIn, keyPrefix } from './parser/value-parsers.js';
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
-import { fileFlag } from './parser/flag-builders.js';
+import { dayMs } from '../../runtime/time/time-units.ts';
+import { etcdServers, durationIn, keyPrefix } from './parser/value-parsers.ts';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
+import { fileFlag } from './parser/flag-builders.ts';
 
 export const etcdFlags = {
   'etcd-servers': {

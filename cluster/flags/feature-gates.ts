@@ -2,10 +2,10 @@
 // this file lists the others. Those that do not affect the API accept either value. Any other setting
 // is rejected if it would not have the effect that the user expects. A server, unlike try and
 // validate, only warns of a setting that is safe to ignore.
-import { gates, isGateName, type Gate, type GateName } from '../../apiserver/releases/gates.js';
-import { defaultRelease, minorOf, Release } from '../../apiserver/releases/release.js';
-import { withUsageError } from '../../runtime/options/flag-parser.js';
-import { boolean, list } from './parser/value-parsers.js';
+import { gates, isGateName, type Gate, type GateName } from '../../apiserver/releases/gates.ts';
+import { defaultRelease, minorOf, Release } from '../../apiserver/releases/release.ts';
+import { withUsageError } from '../../runtime/options/flag-parser.ts';
+import { boolean, list } from './parser/value-parsers.ts';
 
 const namesOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 

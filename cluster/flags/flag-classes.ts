@@ -1,7 +1,7 @@
 // Says for each flag of `serve` whether the members of a cluster compare it.
 // server/storage-backend/shared-settings.ts has the comparison.
-import type { FlagValues } from '../../runtime/options/flag-parser.js';
-import { flags } from './server-flags.js';
+import type { FlagValues } from '../../runtime/options/flag-parser.ts';
+import { flags } from './server-flags.ts';
 
 type FlagName = keyof typeof flags;
 

@@ -1,11 +1,11 @@
 // Derives the options of startCluster from the flag table: `--secure-port 0` becomes `securePort:
 // 0`. The table supplies the help and validation; this file maps names and value types.
-import { buildConfig, type Config } from './config.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { formatOptionValue } from '../../runtime/options/option-validation.js';
-import { UsageError, valuesOf, type Flag } from '../../runtime/options/flag-parser.js';
-import { processFlags } from './process-flags.js';
-import { flags } from './server-flags.js';
+import { buildConfig, type Config } from './config.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { formatOptionValue } from '../../runtime/options/option-validation.ts';
+import { UsageError, valuesOf, type Flag } from '../../runtime/options/flag-parser.ts';
+import { processFlags } from './process-flags.ts';
+import { flags } from './server-flags.ts';
 
 type Flags = typeof flags;
 

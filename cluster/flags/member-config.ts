@@ -1,11 +1,11 @@
 // Builds the configuration of a store member for the `serve` and `etcd` commands. Combinations of
 // flags are validated in etcd's order and with its messages.
 import type { SecureVersion } from 'node:tls';
-import { autoCompaction } from './auto-compaction.js';
-import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import type { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
-import { hostAndPort, isSecure, type NamedPeer } from './parser/url-parsers.js';
-import type { AutoCompactionPolicy } from '../../store/index.js';
+import { autoCompaction } from './auto-compaction.ts';
+import { requireFlag, UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import type { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.ts';
+import { hostAndPort, isSecure, type NamedPeer } from './parser/url-parsers.ts';
+import type { AutoCompactionPolicy } from '../../store/index.ts';
 
 /** The TLS settings of a listener. Paths refer to PEM files. */
 export interface TlsFiles {

@@ -1,10 +1,10 @@
 // Converts the flag-derived MemberConfig to the options that open a store member.
 import { join } from 'node:path';
-import { packageVersion } from '../../apiserver/paths.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { hourMs } from '../../runtime/time/time-units.js';
-import type { MemberConfig } from './member-config.js';
-import type { MemberOptions } from '../../store/index.js';
+import { packageVersion } from '../../apiserver/paths.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { hourMs } from '../../runtime/time/time-units.ts';
+import type { MemberConfig } from './member-config.ts';
+import type { MemberOptions } from '../../store/index.ts';
 
 export function memberOptions(
   { peers, clients, snapshots, ...settings }: MemberConfig,

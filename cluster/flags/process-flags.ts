@@ -1,7 +1,7 @@
 // Flags that apply only when the server runs as its own process. They are not startCluster options.
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
-import { consoleMode, integerIn, list, machineAddress, oneOf } from './parser/value-parsers.js';
-import { fileFlag, switchFlag, listFlag, textFlag } from './parser/flag-builders.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
+import { consoleMode, integerIn, list, machineAddress, oneOf } from './parser/value-parsers.ts';
+import { fileFlag, switchFlag, listFlag, textFlag } from './parser/flag-builders.ts';
 
 export const processFlags = {
   'cluster-address': {

@@ -4,9 +4,9 @@ import {
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../runtime/options/flag-parser.js';
-import { boolean, durationIn, list, nonEmpty, oneOf } from './parser/value-parsers.js';
-import { fileFlag } from './parser/flag-builders.js';
+} from '../../runtime/options/flag-parser.ts';
+import { boolean, durationIn, list, nonEmpty, oneOf } from './parser/value-parsers.ts';
+import { fileFlag } from './parser/flag-builders.ts';
 
 const addressType = oneOf('Hostname', 'InternalDNS', 'InternalIP', 'ExternalDNS', 'ExternalIP');
 

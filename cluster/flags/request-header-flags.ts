@@ -1,7 +1,7 @@
 // Flags for an authenticating proxy that passes the user's identity in request headers.
-import type { FlagTable, FlagValues } from '../../runtime/options/flag-parser.js';
-import { headers, list } from './parser/value-parsers.js';
-import { fileFlag, listFlag } from './parser/flag-builders.js';
+import type { FlagTable, FlagValues } from '../../runtime/options/flag-parser.ts';
+import { headers, list } from './parser/value-parsers.ts';
+import { fileFlag, listFlag } from './parser/flag-builders.ts';
 
 export const frontProxyFlags = {
   'requestheader-client-ca-file': fileFlag(

@@ -5,11 +5,11 @@ import {
   oldestMinor,
   parseRelease,
   type Release,
-} from '../../apiserver/releases/release.js';
-import { featureGates, lastBooleanSetting } from './feature-gates.js';
-import { withUsageError, type Flag, type FlagTable } from '../../runtime/options/flag-parser.js';
-import { boolean, list } from './parser/value-parsers.js';
-import { listFlag } from './parser/flag-builders.js';
+} from '../../apiserver/releases/release.ts';
+import { featureGates, lastBooleanSetting } from './feature-gates.ts';
+import { withUsageError, type Flag, type FlagTable } from '../../runtime/options/flag-parser.ts';
+import { boolean, list } from './parser/value-parsers.ts';
+import { listFlag } from './parser/flag-builders.ts';
 
 const migrationVersion = 'storagemigration.k8s.io/v1beta1';
 const migrationGate = 'StorageVersionMigrator';

@@ -1,11 +1,11 @@
 // The server's flag table, which drives parsing, --help and the library's options. Names and
 // meanings follow kube-apiserver and etcd.
-import { dayMs } from '../../runtime/time/time-units.js';
-import { serviceAccountFlags } from './service-account-flags.js';
-import { admissionFlags } from './admission-flags.js';
-import { auditFlags } from './audit-flags.js';
-import { authorizationFlags } from './authorization-flags.js';
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
+import { dayMs } from '../../runtime/time/time-units.ts';
+import { serviceAccountFlags } from './service-account-flags.ts';
+import { admissionFlags } from './admission-flags.ts';
+import { auditFlags } from './audit-flags.ts';
+import { authorizationFlags } from './authorization-flags.ts';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
 import {
   serviceUrls,
   boolean,
@@ -18,15 +18,15 @@ import {
   nonEmpty,
   oneOf,
   portRange,
-} from './parser/value-parsers.js';
-import { runtimeConfigFlags } from './runtime-config.js';
-import { etcdFlags } from './etcd-flags.js';
-import { frontProxyFlags } from './request-header-flags.js';
-import { proxyFlags } from './proxy-flags.js';
-import { processFlags } from './process-flags.js';
-import { authenticationFlags } from './authentication-flags.js';
-import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
-import { fileFlag, switchFlag, textFlag, listFlag } from './parser/flag-builders.js';
+} from './parser/value-parsers.ts';
+import { runtimeConfigFlags } from './runtime-config.ts';
+import { etcdFlags } from './etcd-flags.ts';
+import { frontProxyFlags } from './request-header-flags.ts';
+import { proxyFlags } from './proxy-flags.ts';
+import { processFlags } from './process-flags.ts';
+import { authenticationFlags } from './authentication-flags.ts';
+import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.ts';
+import { fileFlag, switchFlag, textFlag, listFlag } from './parser/flag-builders.ts';
 
 export const flags = {
   'bind-address': {

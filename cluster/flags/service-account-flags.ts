@@ -1,7 +1,7 @@
 // Flags for ServiceAccount tokens and bootstrap tokens.
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
-import { boolean, durationIn, httpsUrl, issuers, list } from './parser/value-parsers.js';
-import { fileFlag, listFlag } from './parser/flag-builders.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
+import { boolean, durationIn, httpsUrl, issuers, list } from './parser/value-parsers.ts';
+import { fileFlag, listFlag } from './parser/flag-builders.ts';
 
 const maxExpirationMs = 2 ** 32 * 1000;
 

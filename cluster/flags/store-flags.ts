@@ -1,9 +1,9 @@
 // The store's flags, with the defaults of `serve`. The `etcd` command reuses them with etcd's
 // defaults. Names and meanings follow etcd.
-import type { FlagTable } from '../../runtime/options/flag-parser.js';
-import { durationIn, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
-import { bindUrls, initialCluster, nonEmptyUrls } from './parser/url-parsers.js';
-import { fileFlag, switchFlag, textFlag } from './parser/flag-builders.js';
+import type { FlagTable } from '../../runtime/options/flag-parser.ts';
+import { durationIn, integerIn, nonEmpty, oneOf } from './parser/value-parsers.ts';
+import { bindUrls, initialCluster, nonEmptyUrls } from './parser/url-parsers.ts';
+import { fileFlag, switchFlag, textFlag } from './parser/flag-builders.ts';
 
 /** Flags for limits, compaction, Raft timing and snapshots. */
 export const storeFlags = {

@@ -1,9 +1,9 @@
 // The rules of `serve` for the peer and etcd ports, which give access to all data without Kubernetes
 // authorization. `frontdesk etcd` keeps etcd's rules instead.
-import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.js';
-import { loopbackAddress } from './loopback-address.js';
-import { hostAndPort, isSecure, isSocketFile } from './parser/url-parsers.js';
-import type { clusterFlags, etcdApiFlags } from './store-flags.js';
+import { UsageError, type FlagValues } from '../../runtime/options/flag-parser.ts';
+import { loopbackAddress } from './loopback-address.ts';
+import { hostAndPort, isSecure, isSocketFile } from './parser/url-parsers.ts';
+import type { clusterFlags, etcdApiFlags } from './store-flags.ts';
 
 type Values = FlagValues<typeof clusterFlags & typeof etcdApiFlags>;
 

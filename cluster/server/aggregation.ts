@@ -1,15 +1,15 @@
 // Starts the aggregator with its front-proxy certificate. It is loaded only with
 // --enable-aggregation.
 import assert from 'node:assert/strict';
-import { Aggregator } from '../aggregator/aggregator.js';
-import { availabilityController } from '../aggregator/availability-controller.js';
-import type { Controller } from '../../controllers/framework/types.js';
-import type { Config } from '../flags/config.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
-import { openFrontProxyCa } from './certs/front-proxy-ca.js';
-import type { ServerContext } from './server-context.js';
-import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
-import { createControllerApi } from './create-controller-api.js';
+import { Aggregator } from '../aggregator/aggregator.ts';
+import { availabilityController } from '../aggregator/availability-controller.ts';
+import type { Controller } from '../../controllers/framework/types.ts';
+import type { Config } from '../flags/config.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
+import { openFrontProxyCa } from './certs/front-proxy-ca.ts';
+import type { ServerContext } from './server-context.ts';
+import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.ts';
+import { createControllerApi } from './create-controller-api.ts';
 
 export interface Aggregation {
   readonly aggregator: Aggregator;

@@ -1,34 +1,34 @@
 // Builds the dependencies that REST handlers, controllers and discovery share. It opens no
 // listener.
 import { randomUUID } from 'node:crypto';
-import type { Authenticator } from '../../apiserver/auth/authentication/authenticator.js';
-import type { Authorizer, RuleResolver } from '../../apiserver/auth/authorization/authorizer.js';
-import type { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import type { RbacAuthorizer } from '../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import type { Config } from '../flags/config.js';
-import type { AuditLog } from '../../apiserver/http/audit/audit-log.js';
-import { auditLoopbackWrites } from '../../apiserver/http/audit/loopback-writes.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { apiServer } from '../../apiserver/apimachinery/user-info.js';
-import { localClient } from '../../apiserver/rest/local-client.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
-import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
-import { KeyLayout } from '../../apiserver/storage/keys.js';
-import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.js';
-import { Validator } from '../../apiserver/schema/validator.js';
+import type { Authenticator } from '../../apiserver/auth/authentication/authenticator.ts';
+import type { Authorizer, RuleResolver } from '../../apiserver/auth/authorization/authorizer.ts';
+import type { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import type { RbacAuthorizer } from '../../apiserver/auth/authorization/rbac/rbac-authorizer.ts';
+import type { Config } from '../flags/config.ts';
+import type { AuditLog } from '../../apiserver/http/audit/audit-log.ts';
+import { auditLoopbackWrites } from '../../apiserver/http/audit/loopback-writes.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { apiServer } from '../../apiserver/apimachinery/user-info.ts';
+import { localClient } from '../../apiserver/rest/local-client.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
+import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.ts';
+import { KeyLayout } from '../../apiserver/storage/keys.ts';
+import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.ts';
+import { Validator } from '../../apiserver/schema/validator.ts';
 import {
   createWebhookConverter,
   findConversionWarning,
-} from '../../apiserver/webhook-client/conversion-review.js';
-import type { MetricSource } from '../../runtime/metrics/prometheus.js';
-import { createAdmission } from './admission/setup.js';
-import { createWebhookClients, type WebhookClients } from './webhook-client-setup.js';
-import type { ServerContext } from './server-context.js';
-import { createStorage } from './storage-backend/create-storage.js';
-import { suspendWatchesInOutages } from './storage-backend/suspend-watches.js';
-import type { Authenticators } from './auth/authenticators.js';
-import { createSimulationHooks } from './create-controller-api.js';
-import { createResourceRegistry } from './create-resource-registry.js';
+} from '../../apiserver/webhook-client/conversion-review.ts';
+import type { MetricSource } from '../../runtime/metrics/prometheus.ts';
+import { createAdmission } from './admission/setup.ts';
+import { createWebhookClients, type WebhookClients } from './webhook-client-setup.ts';
+import type { ServerContext } from './server-context.ts';
+import { createStorage } from './storage-backend/create-storage.ts';
+import { suspendWatchesInOutages } from './storage-backend/suspend-watches.ts';
+import type { Authenticators } from './auth/authenticators.ts';
+import { createSimulationHooks } from './create-controller-api.ts';
+import { createResourceRegistry } from './create-resource-registry.ts';
 
 export interface AccessControl {
   readonly authenticator: Authenticator;

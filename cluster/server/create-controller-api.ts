@@ -1,37 +1,37 @@
 // Implements ControllerApi. Controllers and simulated nodes reach the REST layer and the watch
 // caches only through this file.
-import { AdmissionChain } from '../../apiserver/admission/chain.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { apiServer, type UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
-import { seedMissing } from '../../apiserver/bootstrap/seed.js';
-import { createServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.js';
+import { AdmissionChain } from '../../apiserver/admission/chain.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { apiServer, type UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.ts';
+import { seedMissing } from '../../apiserver/bootstrap/seed.ts';
+import { createServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.ts';
 import type {
   ClientOptions,
   ControllerApi,
   DirectStorage,
   Lister,
-} from '../../controllers/framework/controller-api.js';
-import { parseCrd } from '../../apiserver/crd/crd.js';
-import { buildCrdResources } from '../../apiserver/crd/served-resources.js';
-import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { localClient } from '../../apiserver/rest/local-client.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
-import { objectTimeMs, type SimulationHooks } from '../../apiserver/rest/rest-deps.js';
-import { get } from '../../apiserver/rest/verbs/get.js';
-import { list } from '../../apiserver/rest/verbs/list.js';
-import type { Simulation } from '../../simulation/simulation.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { ReadVersion } from '../../apiserver/storage/cache/read-version.js';
-import { FencedStore } from '../../apiserver/storage/fence.js';
+} from '../../controllers/framework/controller-api.ts';
+import { parseCrd } from '../../apiserver/crd/crd.ts';
+import { buildCrdResources } from '../../apiserver/crd/served-resources.ts';
+import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { localClient } from '../../apiserver/rest/local-client.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
+import { objectTimeMs, type SimulationHooks } from '../../apiserver/rest/rest-deps.ts';
+import { get } from '../../apiserver/rest/verbs/get.ts';
+import { list } from '../../apiserver/rest/verbs/list.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { ReadVersion } from '../../apiserver/storage/cache/read-version.ts';
+import { FencedStore } from '../../apiserver/storage/fence.ts';
 import {
   startInformer,
   type Informer,
   type InformerHandlers,
-} from '../../apiserver/storage/informer.js';
-import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.js';
-import { absent, present, unknown, type Lookup } from '../../controllers/framework/lookup.js';
+} from '../../apiserver/storage/informer.ts';
+import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.ts';
+import { absent, present, unknown, type Lookup } from '../../controllers/framework/lookup.ts';
 
 export function createControllerApi(deps: ApiDeps): ControllerApi {
   const { clock, store, caches } = deps;

@@ -1,22 +1,22 @@
 // Builds the registry of built-in resources, and decides from the release and --runtime-config which
 // of them are served.
-import { apiVersionOf } from '../../apiserver/apimachinery/kube-object.js';
-import { customResourceDefinition } from '../../apiserver/crd/crd-strategy.js';
-import { builtInKinds } from '../../apiserver/kinds/built-in-kinds.js';
-import { builtInResources, listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { Release } from '../../apiserver/releases/release.js';
-import { UsageError, type Config } from '../flags/config.js';
-import { lastBooleanSetting } from '../flags/feature-gates.js';
+import { apiVersionOf } from '../../apiserver/apimachinery/kube-object.ts';
+import { customResourceDefinition } from '../../apiserver/crd/crd-strategy.ts';
+import { builtInKinds } from '../../apiserver/kinds/built-in-kinds.ts';
+import { builtInResources, listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { Release } from '../../apiserver/releases/release.ts';
+import { UsageError, type Config } from '../flags/config.ts';
+import { lastBooleanSetting } from '../flags/feature-gates.ts';
 import {
   enablesLevel,
   isResourceEnabled,
   isUnstableKey,
   stableVersions,
   versionOfKey,
-} from '../flags/runtime-config.js';
-import type { Log } from './logger.js';
+} from '../flags/runtime-config.ts';
+import type { Log } from './logger.ts';
 
 const versionOf = ({ group, version }: Pick<Resource, 'group' | 'version'>): string =>
   apiVersionOf(group, version);

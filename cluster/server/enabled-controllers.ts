@@ -1,12 +1,12 @@
 // Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one. The
 // simulated controllers also need --simulated-nodes, and are loaded only on demand.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { UsageError, type Config } from '../flags/config.js';
-import type { Controller } from '../../controllers/framework/types.js';
-import { optionalControllers } from '../../controllers/registry.js';
-import type { Simulation } from '../../simulation/simulation.js';
-import { readFlagFile } from './flag-files.js';
-import type { ServerDeps } from './server-context.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { UsageError, type Config } from '../flags/config.ts';
+import type { Controller } from '../../controllers/framework/types.ts';
+import { optionalControllers } from '../../controllers/registry.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { readFlagFile } from './flag-files.ts';
+import type { ServerDeps } from './server-context.ts';
 
 export interface SelectedControllers {
   readonly controllers: readonly Controller[];
@@ -34,7 +34,7 @@ export async function selectControllers(
   if (config.nodeCount === 0 && findUnknown() === undefined) return { controllers };
 
   const { Simulation, simulatedControllers, parseBehaviorFile, parseRules } =
-    await import('../../simulation/simulation.js');
+    await import('../../simulation/simulation.ts');
   for (const { name } of simulatedControllers) known.add(name);
   const unknown = findUnknown();
   if (unknown !== undefined) {

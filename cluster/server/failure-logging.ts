@@ -1,9 +1,9 @@
 // Logs the failures of controllers and background tasks. Transient store errors are left out,
 // because the loss of quorum is already reported once.
-import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
-import { isUnknownState } from '../../controllers/framework/lookup.js';
-import type { ServerContext } from './server-context.js';
-import { isTransientStoreError } from './storage-backend/read-retry-store.js';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.ts';
+import { isUnknownState } from '../../controllers/framework/lookup.ts';
+import type { ServerContext } from './server-context.ts';
+import { isTransientStoreError } from './storage-backend/read-retry-store.ts';
 
 const unreadableAdvice =
   'Controllers wait for these objects. Restore the key in --encryption-provider-config, or see "An encryption key is lost" in docs/guides/troubleshoot.md.';

@@ -1,12 +1,12 @@
 // Reloads certificates, keys and configuration files while the server runs. It polls, because file
 // system notifications miss the symlink swap that updates a mounted volume.
 import { stat } from 'node:fs/promises';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.js';
-import type { CertificateSource } from './certs/certificate-source.js';
-import { warnOfValidity } from './certs/warn-of-validity.js';
-import type { Log } from './logger.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.ts';
+import type { CertificateSource } from './certs/certificate-source.ts';
+import { warnOfValidity } from './certs/warn-of-validity.ts';
+import type { Log } from './logger.ts';
 
 const pollIntervalMs = 5_000;
 

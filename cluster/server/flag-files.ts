@@ -1,7 +1,7 @@
 // Reads files that flags name, and reports failures as a UsageError that includes the flag.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { UsageError } from '../flags/config.js';
-import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { UsageError } from '../flags/config.ts';
+import { readSettingsText, type ReadText } from '../../apiserver/apimachinery/settings-text.ts';
 
 /** Reads the file and parses it with `parse`, which throws if the contents are invalid. */
 export async function readFlagFile<T>(

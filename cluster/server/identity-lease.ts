@@ -1,9 +1,9 @@
 // Keeps a Lease in kube-system that shows that this API server is running (KEP-1965). As in
 // kube-apiserver, the Lease outlives the process, and any server deletes it once it has expired.
 import { createHash, randomUUID } from 'node:crypto';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import type { Log } from './logger.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import type { Log } from './logger.ts';
 
 export interface IdentityLeaseOptions {
   readonly client: LocalClient;

@@ -1,9 +1,9 @@
 // FRONTDESK_KEEP_ON_FAILURE, which keeps the cluster of a failed run open for inspection.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
-import { withUsageError } from '../../runtime/options/flag-parser.js';
-import { durationIn } from '../flags/parser/value-parsers.js';
-import { terminalShell } from '../../runtime/shell/terminal-shell.js';
+import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.ts';
+import { withUsageError } from '../../runtime/options/flag-parser.ts';
+import { durationIn } from '../flags/parser/value-parsers.ts';
+import { terminalShell } from '../../runtime/shell/terminal-shell.ts';
 
 const variableName = 'FRONTDESK_KEEP_ON_FAILURE';
 const maxMs = 24 * 3600_000;

@@ -2,9 +2,9 @@
 // counted and searched. Each cluster has its own logger. Successful requests appear only in the
 // audit log.
 import { inspect } from 'node:util';
-import type { Clock } from '../../runtime/time/clock.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { createRepeatLimiter } from '../../runtime/concurrency/repeat-limiter.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { createRepeatLimiter } from '../../runtime/concurrency/repeat-limiter.ts';
 
 /** Every log message and its level. docs/guides/monitor-a-server.md explains those that need it. */
 export const logMessages = {

@@ -1,5 +1,5 @@
 // The default of the `log` option.
-import type { LogLine, LogMessage } from './logger.js';
+import type { LogLine, LogMessage } from './logger.ts';
 
 /** The messages that mean that a test lacks something it asked for, and the field that names it. */
 const subjectFields: ReadonlyMap<string, string> = new Map<LogMessage, string>([

@@ -1,6 +1,6 @@
 // Formats Raft and membership events as human-readable messages. Structured logging is in
 // logger.ts.
-import type { ClusterEvent, MemberInfo } from '../../store/index.js';
+import type { ClusterEvent, MemberInfo } from '../../store/index.ts';
 
 export function formatClusterEvent(event: ClusterEvent): string {
   switch (event.type) {

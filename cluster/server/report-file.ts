@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
-import { writeOutput } from '../../runtime/files/write-output.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
+import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.ts';
+import { writeOutput } from '../../runtime/files/write-output.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
 
 /** Returns an absolute path, because a test may change the working directory. */
 export function readReportDirectory(env = process.env): string | undefined {

@@ -1,33 +1,33 @@
 // The handle that `startServer` returns, through which the CLI and the library use a server.
-import type { MemberLink } from '../../console/member-link.js';
-import type { RecorderSource } from '../../console/recorder.js';
-import type { Trace } from '../../store/index.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import type { ServerRegistration } from '../../apiserver/bootstrap/server-registration.js';
-import type { Config } from '../flags/config.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { localClient } from '../../apiserver/rest/local-client.js';
-import type { WriteObserver } from '../../apiserver/rest/rest-deps.js';
-import type { Simulation } from '../../simulation/simulation.js';
-import type { Kubeconfigs } from './certs/kubeconfigs.js';
-import type { AccessControl } from './create-api.js';
-import type { ServerContext } from './server-context.js';
+import type { MemberLink } from '../../console/member-link.ts';
+import type { RecorderSource } from '../../console/recorder.ts';
+import type { Trace } from '../../store/index.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import type { ServerRegistration } from '../../apiserver/bootstrap/server-registration.ts';
+import type { Config } from '../flags/config.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { localClient } from '../../apiserver/rest/local-client.ts';
+import type { WriteObserver } from '../../apiserver/rest/rest-deps.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { Kubeconfigs } from './certs/kubeconfigs.ts';
+import type { AccessControl } from './create-api.ts';
+import type { ServerContext } from './server-context.ts';
 import {
   createConsoleHost,
   createMemberLink,
   createRecorderSource,
   type ConsoleHost,
-} from './serving/console.js';
-import type { ServedApi } from './serving/serve-api.js';
-import type { TestSupport } from './serving/test-controls.js';
+} from './serving/console.ts';
+import type { ServedApi } from './serving/serve-api.ts';
+import type { TestSupport } from './serving/test-controls.ts';
 import {
   settle,
   waitUntilIdle,
   type SettleOptions,
   type WaitOptions,
-} from '../test-controls/settle.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
+} from '../test-controls/settle.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
 
 export interface RunningServer extends TestSupport, ConsoleHost, Pick<ServerContext, 'memory'> {
   /** The store, if it is in this server's memory. */

@@ -1,23 +1,23 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { ClusterEvent, FaultInjector, Member, Trace } from '../../store/index.js';
-import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
-import type { Simulation } from '../../simulation/simulation.js';
-import type { Release } from '../../apiserver/releases/release.js';
-import type { Timeline } from '../../apiserver/storage/revision-timeline.js';
-import type { Rules } from '../test-controls/rules-file.js';
-import type { InitialObjects } from './initial-objects/initial-objects.js';
-import type { AdmissionSetup } from './admission/enabled-plugins.js';
-import type { ServerHost } from './server-host.js';
-import type { ShutdownStack } from './shutdown-stack.js';
-import type { Log } from './logger.js';
-import type { Encryption } from './storage-backend/encryption.js';
-import type { MemberSharedSettings } from './storage-backend/shared-settings.js';
-import type { OpenStore } from './storage-backend/types.js';
-import type { MutableCredentials } from './certs/credential-files.js';
-import type { CertificateSource } from './certs/certificate-source.js';
-import type { ServerJoinTarget } from './certs/join-credentials.js';
-import type { Memory } from '../../runtime/memory/memory.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { ClusterEvent, FaultInjector, Member, Trace } from '../../store/index.ts';
+import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { Release } from '../../apiserver/releases/release.ts';
+import type { Timeline } from '../../apiserver/storage/revision-timeline.ts';
+import type { Rules } from '../test-controls/rules-file.ts';
+import type { InitialObjects } from './initial-objects/initial-objects.ts';
+import type { AdmissionSetup } from './admission/enabled-plugins.ts';
+import type { ServerHost } from './server-host.ts';
+import type { ShutdownStack } from './shutdown-stack.ts';
+import type { Log } from './logger.ts';
+import type { Encryption } from './storage-backend/encryption.ts';
+import type { MemberSharedSettings } from './storage-backend/shared-settings.ts';
+import type { OpenStore } from './storage-backend/types.ts';
+import type { MutableCredentials } from './certs/credential-files.ts';
+import type { CertificateSource } from './certs/certificate-source.ts';
+import type { ServerJoinTarget } from './certs/join-credentials.ts';
+import type { Memory } from '../../runtime/memory/memory.ts';
 
 /** The dependencies that the caller injects into a server. */
 export interface ServerDeps {

@@ -1,17 +1,17 @@
 // The parts that a server takes from its environment: its listener, credentials, disk and
 // peer transport. Node.js is the default host, and the playground supplies one for a browser.
 import { join } from 'node:path';
-import { Listener } from '../../apiserver/http/transport/listener.js';
-import { servingSans } from '../../apiserver/pki/serving-sans.js';
-import { syncDataSubdirectory, type MemberStorage } from '../../store/index.js';
-import type { Config } from '../flags/config.js';
-import { openServiceAccountTokens } from './auth/service-account-keys.js';
-import { openCaBundle } from './certs/ca-bundle.js';
-import { readCredentials, servingFilesOf } from './certs/credential-files.js';
-import { checkOwnKubeconfig } from './certs/kubeconfig-owner.js';
-import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.js';
-import { openTransport } from './storage-backend/peer-transport.js';
-import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
+import { Listener } from '../../apiserver/http/transport/listener.ts';
+import { servingSans } from '../../apiserver/pki/serving-sans.ts';
+import { syncDataSubdirectory, type MemberStorage } from '../../store/index.ts';
+import type { Config } from '../flags/config.ts';
+import { openServiceAccountTokens } from './auth/service-account-keys.ts';
+import { openCaBundle } from './certs/ca-bundle.ts';
+import { readCredentials, servingFilesOf } from './certs/credential-files.ts';
+import { checkOwnKubeconfig } from './certs/kubeconfig-owner.ts';
+import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.ts';
+import { openTransport } from './storage-backend/peer-transport.ts';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
 
 export type ApiListener = Pick<Listener, 'port' | 'reloadTls' | 'drain' | 'close'>;
 

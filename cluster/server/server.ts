@@ -1,57 +1,57 @@
 // Starts a server. `startServer` reads the configuration files and opens the store, and `serve`
 // builds everything on top of it. Each step registers its cleanup with the ShutdownStack, which runs
 // them in reverse order.
-import { systemClock } from '../../runtime/time/clock.js';
-import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
-import { Trace } from '../../store/index.js';
-import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
-import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
-import { ServerRegistration } from '../../apiserver/bootstrap/server-registration.js';
-import type { Controller, ControllerSettings } from '../../controllers/framework/types.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { isListenError, withListenFlags } from '../../runtime/net/listen-error.ts';
+import { Trace } from '../../store/index.ts';
+import { bootstrap } from '../../apiserver/bootstrap/bootstrap.ts';
+import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.ts';
+import { ServerRegistration } from '../../apiserver/bootstrap/server-registration.ts';
+import type { Controller, ControllerSettings } from '../../controllers/framework/types.ts';
 import {
   coreControllers,
   startControllers,
   type ControllersOptions,
-} from '../../controllers/registry.js';
-import { serveCrds } from '../../apiserver/crd/crd-serving.js';
-import type { Config } from '../flags/config.js';
-import { createCsrSigner, type Pki } from '../../apiserver/pki/pki.js';
-import { firstAddress } from '../../apiserver/pki/serving-sans.js';
-import { Timeline } from '../../apiserver/storage/revision-timeline.js';
-import { loadAdmissionSetup } from './admission/enabled-plugins.js';
-import type { Aggregation } from './aggregation.js';
-import { openAccessControl } from './auth/access-control.js';
-import { createObjectFinder } from './auth/service-account-keys.js';
-import { warnOfUnservedVersions } from './create-resource-registry.js';
-import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
-import type { CaBundle } from './certs/ca-bundle.js';
-import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.js';
-import { Kubeconfigs } from './certs/kubeconfigs.js';
-import { createApi } from './create-api.js';
-import { createControllerApi } from './create-controller-api.js';
-import { selectControllers } from './enabled-controllers.js';
-import { createRunningServer, type RunningServer } from './running-server.js';
-import type { ServerContext, ServerDeps } from './server-context.js';
-import { nodeHost } from './server-host.js';
-import { serveEtcdClients } from './serving/etcd-listener.js';
-import { serveApi, type ServedApi } from './serving/serve-api.js';
-import { prepareForTests, readTestRules } from './serving/test-controls.js';
-import { ShutdownStack } from './shutdown-stack.js';
-import { hintAtSimulation } from './simulation-hint.js';
-import { writeAtStart } from './storage-backend/write-at-start.js';
-import { openEncryption, type Encryption } from './storage-backend/encryption.js';
-import type { KeyAgreement } from './storage-backend/key-agreement.js';
-import { openStore } from './storage-backend/open-store.js';
-import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
-import type { MemberSharedSettings } from './storage-backend/shared-settings.js';
-import { scheduleSnapshots, sealSnapshots } from './storage-backend/snapshots.js';
-import { MemberRemovedError } from './storage-backend/types.js';
-import { findStoredCluster, updateDefaultObjects, type StoredCluster } from './stored-settings.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
-import { CollectorHandle } from '../../controllers/framework/collector-handle.js';
-import { garbageCollectorName } from '../../controllers/garbage-collector/garbage-collector.js';
-import { logControllerFailure, logTaskFailure } from './failure-logging.js';
-import { Memory } from '../../runtime/memory/memory.js';
+} from '../../controllers/registry.ts';
+import { serveCrds } from '../../apiserver/crd/crd-serving.ts';
+import type { Config } from '../flags/config.ts';
+import { createCsrSigner, type Pki } from '../../apiserver/pki/pki.ts';
+import { firstAddress } from '../../apiserver/pki/serving-sans.ts';
+import { Timeline } from '../../apiserver/storage/revision-timeline.ts';
+import { loadAdmissionSetup } from './admission/enabled-plugins.ts';
+import type { Aggregation } from './aggregation.ts';
+import { openAccessControl } from './auth/access-control.ts';
+import { createObjectFinder } from './auth/service-account-keys.ts';
+import { warnOfUnservedVersions } from './create-resource-registry.ts';
+import { warnAboutUnboundUsers } from './auth/unbound-token-users.ts';
+import type { CaBundle } from './certs/ca-bundle.ts';
+import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.ts';
+import { Kubeconfigs } from './certs/kubeconfigs.ts';
+import { createApi } from './create-api.ts';
+import { createControllerApi } from './create-controller-api.ts';
+import { selectControllers } from './enabled-controllers.ts';
+import { createRunningServer, type RunningServer } from './running-server.ts';
+import type { ServerContext, ServerDeps } from './server-context.ts';
+import { nodeHost } from './server-host.ts';
+import { serveEtcdClients } from './serving/etcd-listener.ts';
+import { serveApi, type ServedApi } from './serving/serve-api.ts';
+import { prepareForTests, readTestRules } from './serving/test-controls.ts';
+import { ShutdownStack } from './shutdown-stack.ts';
+import { hintAtSimulation } from './simulation-hint.ts';
+import { writeAtStart } from './storage-backend/write-at-start.ts';
+import { openEncryption, type Encryption } from './storage-backend/encryption.ts';
+import type { KeyAgreement } from './storage-backend/key-agreement.ts';
+import { openStore } from './storage-backend/open-store.ts';
+import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.ts';
+import type { MemberSharedSettings } from './storage-backend/shared-settings.ts';
+import { scheduleSnapshots, sealSnapshots } from './storage-backend/snapshots.ts';
+import { MemberRemovedError } from './storage-backend/types.ts';
+import { findStoredCluster, updateDefaultObjects, type StoredCluster } from './stored-settings.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
+import { CollectorHandle } from '../../controllers/framework/collector-handle.ts';
+import { garbageCollectorName } from '../../controllers/garbage-collector/garbage-collector.ts';
+import { logControllerFailure, logTaskFailure } from './failure-logging.ts';
+import { Memory } from '../../runtime/memory/memory.ts';
 
 export type { RunningServer };
 
@@ -230,7 +230,7 @@ async function openSharedSettings(
   encryption: Encryption | undefined,
 ): Promise<MemberSharedSettings | undefined> {
   if (config.store.peers.listenUrls.length === 0 || host.storage) return undefined;
-  const { MemberSharedSettings } = await import('./storage-backend/shared-settings.js');
+  const { MemberSharedSettings } = await import('./storage-backend/shared-settings.ts');
   return new MemberSharedSettings(config, encryption);
 }
 
@@ -242,7 +242,7 @@ async function checkKeys(
   stored: StoredCluster,
 ): Promise<KeyAgreement | undefined> {
   if (context.inMemory || context.host.storage) return undefined;
-  const { checkEncryption } = await import('./storage-backend/check-encryption.js');
+  const { checkEncryption } = await import('./storage-backend/check-encryption.ts');
   return checkEncryption(config, context, deps, stored);
 }
 
@@ -284,7 +284,7 @@ async function openAggregation(
   caBundle: CaBundle,
 ): Promise<Aggregation | undefined> {
   if (config.aggregation === undefined) return undefined;
-  const { startAggregation } = await import('./aggregation.js');
+  const { startAggregation } = await import('./aggregation.ts');
   return startAggregation(config, context, deps, () => {
     caBundle.renewed();
   });

@@ -5,19 +5,19 @@ import {
   createEntryLister,
   memoizeByEntry,
   type EntryLister,
-} from '../../apiserver/admission/listers.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { SimulationConfig } from '../flags/config.js';
-import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
+} from '../../apiserver/admission/listers.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { SimulationConfig } from '../flags/config.ts';
+import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.ts';
 import {
   getObject,
   getObjects,
   getString,
   getStrings,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
-import type { SimulatedAddresses } from '../../apiserver/webhook-client/service-resolver.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.ts';
+import type { SimulatedAddresses } from '../../apiserver/webhook-client/service-resolver.ts';
 
 type HostPredicate = (host: string) => boolean;
 

@@ -1,8 +1,8 @@
 // Explains once why a workload stays pending in a cluster without simulated nodes. It logs nothing
 // after a real kubelet, scheduler or controller manager has been seen.
-import type { WriteObserver } from '../../apiserver/rest/rest-deps.js';
-import type { Log } from './logger.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
+import type { WriteObserver } from '../../apiserver/rest/rest-deps.ts';
+import type { Log } from './logger.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
 
 const workloads = [
   ['', 'pods'],

@@ -1,21 +1,21 @@
 // Compares the flags with what earlier starts have stored. A flag that has changed takes effect, is
 // reported in the log, or stops the start before the server has written anything.
 // test/cluster/server/stored-settings.gate.test.ts has the cases.
-import type { ApiDeps } from '../../apiserver/api-deps.js';
-import { deleteStaleApiServices } from '../../apiserver/bootstrap/stale-api-services.js';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
+import { deleteStaleApiServices } from '../../apiserver/bootstrap/stale-api-services.ts';
 import {
   extendServiceRanges,
   listNodePortsOutside,
   readServiceIp,
-} from '../../apiserver/bootstrap/stored-service-settings.js';
-import { detectLayout, detectRoot, hasRoot } from '../../apiserver/storage/detect-layout.js';
-import { systemTimeMs } from '../../runtime/time/clock.js';
-import { BootstrapError, StoreError, type KeyValueStore } from '../../store/index.js';
-import type { Config } from '../flags/config.js';
-import type { RenewablePki } from './certs/rotation.js';
-import type { ServerContext } from './server-context.js';
-import { writeAtStart } from './storage-backend/write-at-start.js';
-import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
+} from '../../apiserver/bootstrap/stored-service-settings.ts';
+import { detectLayout, detectRoot, hasRoot } from '../../apiserver/storage/detect-layout.ts';
+import { systemTimeMs } from '../../runtime/time/clock.ts';
+import { BootstrapError, StoreError, type KeyValueStore } from '../../store/index.ts';
+import type { Config } from '../flags/config.ts';
+import type { RenewablePki } from './certs/rotation.ts';
+import type { ServerContext } from './server-context.ts';
+import { writeAtStart } from './storage-backend/write-at-start.ts';
+import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.ts';
 
 export interface StoredCluster {
   /** True if no server has created its objects under --etcd-prefix yet. */

@@ -1,15 +1,15 @@
 // Creates the client and the Service resolver that admission and conversion webhooks share.
-import { createEntryGetter } from '../../apiserver/admission/listers.js';
-import type { Config } from '../flags/config.js';
-import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import { WebhookClient } from '../../apiserver/webhook-client/webhook-client.js';
-import type { ServiceLookup } from '../../apiserver/webhook-client/service-resolver.js';
-import type { ServerContext } from './server-context.js';
-import { createSimulatedAddresses } from './simulated-addresses.js';
+import { createEntryGetter } from '../../apiserver/admission/listers.ts';
+import type { Config } from '../flags/config.ts';
+import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.ts';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
+import { WebhookClient } from '../../apiserver/webhook-client/webhook-client.ts';
+import type { ServiceLookup } from '../../apiserver/webhook-client/service-resolver.ts';
+import type { ServerContext } from './server-context.ts';
+import { createSimulatedAddresses } from './simulated-addresses.ts';
 
 export interface WebhookClients {
   readonly client: WebhookClient;

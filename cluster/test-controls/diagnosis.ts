@@ -1,12 +1,12 @@
 // Explains why a wait may have failed: rejected requests, and Pods that are not ready.
-import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import { isExempt, isRejected, matchesRequest } from './match.js';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import { isExempt, isRejected, matchesRequest } from './match.ts';
 import type {
   RequestMatch,
   RequestRecord,
-} from '../../apiserver/apimachinery/test-control-types.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
 
 const maxLines = 5;
 const noNodes = 'the cluster has no simulated nodes';

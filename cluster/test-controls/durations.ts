@@ -1,8 +1,8 @@
 // Reads the durations that the test controls take: milliseconds, or strings as in the flags.
-import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import { formatOptionValue } from '../../runtime/options/option-validation.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { ClusterError } from '../cluster-error.js';
+import { parseGoDuration } from '../../apiserver/apimachinery/duration.ts';
+import { formatOptionValue } from '../../runtime/options/option-validation.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { ClusterError } from '../cluster-error.ts';
 
 /** Returns undefined unless the value is a duration of zero or more. */
 export function toMs(value: unknown): number | undefined {

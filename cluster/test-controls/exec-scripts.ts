@@ -1,16 +1,16 @@
 // Decides the output of commands in simulated Pods. Nothing is executed.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { internalError } from '../../apiserver/apimachinery/api-error.js';
-import type { CommandOutput, ScriptedCommand } from '../../apiserver/rest/rest-request.js';
-import type { ExecScriptSource, ExecTarget } from '../../simulation/kubelet/connect.js';
-import { matchesAny } from './match.js';
-import { validateInput } from '../../apiserver/schema/validate-input.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { internalError } from '../../apiserver/apimachinery/api-error.ts';
+import type { CommandOutput, ScriptedCommand } from '../../apiserver/rest/rest-request.ts';
+import type { ExecScriptSource, ExecTarget } from '../../simulation/kubelet/connect.ts';
+import { matchesAny } from './match.ts';
+import { validateInput } from '../../apiserver/schema/validate-input.ts';
 import type {
   ExecFunction,
   ExecResult,
   ExecRule,
   ExecScriptHandle,
-} from '../../apiserver/apimachinery/test-control-types.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
 
 const matchKeys = ['namespace', 'pod', 'container', 'command'] as const;
 

@@ -1,32 +1,32 @@
 // The injected rules, and their effect on requests. Faults apply after authorization and before the
 // response is encoded, so they are the same for each media type and transport.
-import { systemClock } from '../../runtime/time/clock.js';
+import { systemClock } from '../../runtime/time/clock.ts';
 import {
   alreadyExists,
   ApiError,
   notFound,
   StaleObjectError,
   timeout,
-} from '../../apiserver/apimachinery/api-error.js';
-import type { Json } from '../../apiserver/apimachinery/kube-object.js';
-import { readBoolean, watchListDisabled } from '../../apiserver/rest/query-options.js';
-import { decodeRequest } from '../../apiserver/rest/read-body.js';
+} from '../../apiserver/apimachinery/api-error.ts';
+import type { Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { readBoolean, watchListDisabled } from '../../apiserver/rest/query-options.ts';
+import { decodeRequest } from '../../apiserver/rest/read-body.ts';
 import {
   withRequestChanges,
   type RestReply,
   type RestRequest,
-} from '../../apiserver/rest/rest-request.js';
-import { patchType, readPatch } from '../../apiserver/rest/verbs/patch-body.js';
-import { Fault, type ReleaseMode } from './fault.js';
-import { FaultyWatch, type LagClock } from './faulty-watch.js';
-import { isAfterCommit } from './parse.js';
-import { isDryRun, isStored, recordBody, type LoggedRequest } from './request-log.js';
+} from '../../apiserver/rest/rest-request.ts';
+import { patchType, readPatch } from '../../apiserver/rest/verbs/patch-body.ts';
+import { Fault, type ReleaseMode } from './fault.ts';
+import { FaultyWatch, type LagClock } from './faulty-watch.ts';
+import { isAfterCommit } from './parse.ts';
+import { isDryRun, isStored, recordBody, type LoggedRequest } from './request-log.ts';
 import type {
   FaultAction,
   FaultRule,
   RequestRecord,
-} from '../../apiserver/apimachinery/test-control-types.js';
-import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
+import { escapeFieldValue } from '../../apiserver/apimachinery/selectors/escape-field-value.ts';
 
 export class FaultSet {
   /** Removed rules stay until `clear()`, so that those that never applied are reported. */

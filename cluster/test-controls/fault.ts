@@ -1,14 +1,14 @@
 // One injected rule: which requests it affects, how often it has applied, and which it now delays.
-import { sleep, systemClock } from '../../runtime/time/clock.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
-import { isExempt, matchesRequest } from './match.js';
-import { verbsOf } from './parse.js';
-import type { MutableRecord } from './request-log.js';
+import { sleep, systemClock } from '../../runtime/time/clock.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
+import { isExempt, matchesRequest } from './match.ts';
+import { verbsOf } from './parse.ts';
+import type { MutableRecord } from './request-log.ts';
 import type {
   FaultAction,
   FaultRule,
   RequestRecord,
-} from '../../apiserver/apimachinery/test-control-types.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
 
 /** With `abandon`, a write that has not been committed must fail instead of continuing. */
 export type ReleaseMode = 'continue' | 'abandon';

@@ -1,15 +1,15 @@
 // Sits between a watch and its response, before events are encoded, and applies watch faults.
 // Events are delayed, or cut off at the end of the stream, but never reordered or skipped.
-import { sleep, systemClock } from '../../runtime/time/clock.js';
-import { gone } from '../../apiserver/apimachinery/api-error.js';
-import { readBoolean } from '../../apiserver/rest/query-options.js';
-import { createWatchEvent } from '../../apiserver/storage/cache/event-history.js';
+import { sleep, systemClock } from '../../runtime/time/clock.ts';
+import { gone } from '../../apiserver/apimachinery/api-error.ts';
+import { readBoolean } from '../../apiserver/rest/query-options.ts';
+import { createWatchEvent } from '../../apiserver/storage/cache/event-history.ts';
 import type {
   WatchFrameEvent,
   WatchSink,
-} from '../../apiserver/storage/cache/watch-cache-types.js';
-import type { Fault } from './fault.js';
-import type { LoggedRequest, MutableRecord } from './request-log.js';
+} from '../../apiserver/storage/cache/watch-cache-types.ts';
+import type { Fault } from './fault.ts';
+import type { LoggedRequest, MutableRecord } from './request-log.ts';
 
 /** Beyond this, the watch cache keeps only a position, as it does for a slow client. */
 const maxQueuedBatches = 10_000;

@@ -1,11 +1,11 @@
 // Decides whether a request satisfies a match or a query.
-import { matchesPattern } from '../../runtime/text/wildcard.js';
+import { matchesPattern } from '../../runtime/text/wildcard.ts';
 import type {
   Pattern,
   RequestMatch,
   RequestQuery,
   RequestRecord,
-} from '../../apiserver/apimachinery/test-control-types.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
 
 export const patternFields = [
   'user',

@@ -1,6 +1,6 @@
 // Tells an assertion that passed from a condition that found nothing, which both return `undefined`.
 // Jest and Vitest count the calls of `expect`. node:assert and Chai leave no such evidence.
-import { loadV8 } from '../../runtime/memory/v8-flags.js';
+import { loadV8 } from '../../runtime/memory/v8-flags.ts';
 
 /** Both Jest and Vitest keep the state of `expect` under this global symbol. */
 const matchersSymbol = Symbol.for('$$jest-matchers-object');

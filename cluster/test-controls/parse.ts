@@ -1,15 +1,15 @@
 // Validates rules and queries against schemas/test-rules.schema.json. A rule that could never apply
 // is an error too.
-import { InputError, show } from '../../runtime/options/fields.js';
+import { InputError, show } from '../../runtime/options/fields.ts';
 import type {
   ExecRule,
   FaultAction,
   FaultRule,
   RequestMatch,
   RequestQuery,
-} from '../../apiserver/apimachinery/test-control-types.js';
-import { validateInput } from '../../apiserver/schema/validate-input.js';
-import { matchesAny, writeVerbs } from './match.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
+import { validateInput } from '../../apiserver/schema/validate-input.ts';
+import { matchesAny, writeVerbs } from './match.ts';
 
 /** The copy has no undefined fields, and does not change when the caller changes the input. */
 // Safe because a valid rule has only JSON values.

@@ -1,7 +1,7 @@
 // Reads the options of a test control. They may come from a request's body, so an error is worded
 // like those of the rules' JSON Schema, and shows a value as JSON.
-import { InputError, isRecord, show } from '../../runtime/options/fields.js';
-import type { NarrowingOptionType } from '../../runtime/options/option-validation.js';
+import { InputError, isRecord, show } from '../../runtime/options/fields.ts';
+import type { NarrowingOptionType } from '../../runtime/options/option-validation.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,30 +1,30 @@
 // The request log: all open HTTP requests and the latest finished ones. It holds no bodies.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { metadataText } from '../../apiserver/apimachinery/json/metadata-offsets.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { metadataText } from '../../apiserver/apimachinery/json/metadata-offsets.ts';
 import {
   isJsonObject,
   type Json,
   type ObjectMeta,
-} from '../../apiserver/apimachinery/kube-object.js';
-import { testControlsPrefix } from '../../apiserver/http/filters/request-info.js';
-import type { Reply, RequestContext } from '../../apiserver/http/request-context.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
+import { testControlsPrefix } from '../../apiserver/http/filters/request-info.ts';
+import type { Reply, RequestContext } from '../../apiserver/http/request-context.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
 import {
   withRequestChanges,
   type Rest,
   type RestReply,
   type RestRequest,
-} from '../../apiserver/rest/rest-request.js';
-import type { WatchFrameEvent } from '../../apiserver/storage/cache/watch-cache-types.js';
-import type { WriteResult } from '../../apiserver/storage/storage-types.js';
-import { matchesQuery, writeVerbs } from './match.js';
+} from '../../apiserver/rest/rest-request.ts';
+import type { WatchFrameEvent } from '../../apiserver/storage/cache/watch-cache-types.ts';
+import type { WriteResult } from '../../apiserver/storage/storage-types.ts';
+import { matchesQuery, writeVerbs } from './match.ts';
 import type {
   RequestQuery,
   RequestRecord,
-} from '../../apiserver/apimachinery/test-control-types.js';
-import { deniedPermissionOf } from '../../apiserver/auth/authorization/denial.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
+import { deniedPermissionOf } from '../../apiserver/auth/authorization/denial.ts';
 
 const maxFinished = 10_000;
 const maxMessageLength = 500;

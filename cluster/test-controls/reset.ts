@@ -1,7 +1,7 @@
 // The store's contents at the moment the cluster became ready. reset() restores them in one step;
 // watches, caches and controllers receive an event for each object that changes.
-import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
-import type { Member } from '../../store/index.js';
+import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.ts';
+import type { Member } from '../../store/index.ts';
 
 /** Resolves when all caches hold the restored state and only its CRDs are served. */
 export type RestoreResetPoint = () => Promise<void>;

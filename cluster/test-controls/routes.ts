@@ -1,27 +1,27 @@
 // The JSON routes of --enable-test-controls. They only translate HTTP to calls of TestControls.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { InputError } from '../../runtime/options/fields.js';
-import { aString, type NarrowingOptionType } from '../../runtime/options/option-validation.js';
-import { ApiError, badRequest, timeout } from '../../apiserver/apimachinery/api-error.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { ObjectRef } from '../../apiserver/apimachinery/local-client-types.js';
-import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { InputError } from '../../runtime/options/fields.ts';
+import { aString, type NarrowingOptionType } from '../../runtime/options/option-validation.ts';
+import { ApiError, badRequest, timeout } from '../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { ObjectRef } from '../../apiserver/apimachinery/local-client-types.ts';
+import { decodeText } from '../../apiserver/apimachinery/text-encoding.ts';
 import {
   authorizationError,
   type Authorizer,
-} from '../../apiserver/auth/authorization/authorizer.js';
-import { isAdministrator } from '../../apiserver/auth/authorization/impersonation.js';
-import { methodNotAllowedError } from '../../apiserver/http/endpoints/resource-routes.js';
-import type { TestHooks } from '../../apiserver/http/filter-chain.js';
-import { testControlsPrefix } from '../../apiserver/http/filters/request-info.js';
-import { receiveBody } from '../../apiserver/http/request-body.js';
-import type { Handler, RequestContext } from '../../apiserver/http/request-context.js';
-import { jsonReply } from '../../apiserver/http/response/json-body.js';
-import { ClusterError, WaitTimeoutError } from '../cluster-error.js';
-import type { PodBehavior } from '../../simulation/behaviors/types.js';
-import type { TestControls } from './test-controls.js';
-import type { FaultHandle, TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
-import { readFields, readOptional, readRequired } from './read-fields.js';
+} from '../../apiserver/auth/authorization/authorizer.ts';
+import { isAdministrator } from '../../apiserver/auth/authorization/impersonation.ts';
+import { methodNotAllowedError } from '../../apiserver/http/endpoints/resource-routes.ts';
+import type { TestHooks } from '../../apiserver/http/filter-chain.ts';
+import { testControlsPrefix } from '../../apiserver/http/filters/request-info.ts';
+import { receiveBody } from '../../apiserver/http/request-body.ts';
+import type { Handler, RequestContext } from '../../apiserver/http/request-context.ts';
+import { jsonReply } from '../../apiserver/http/response/json-body.ts';
+import { ClusterError, WaitTimeoutError } from '../cluster-error.ts';
+import type { PodBehavior } from '../../simulation/behaviors/types.ts';
+import type { TestControls } from './test-controls.ts';
+import type { FaultHandle, TestFailure } from '../../apiserver/apimachinery/test-control-types.ts';
+import { readFields, readOptional, readRequired } from './read-fields.ts';
 
 interface RouteInput {
   readonly controls: TestControls;

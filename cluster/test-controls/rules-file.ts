@@ -1,8 +1,8 @@
 // Reads the file of --test-rules-file. It can have several YAML documents.
-import { within } from '../../runtime/options/fields.js';
-import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.js';
-import { parseFaultRule } from './parse.js';
-import type { ExecRule, FaultRule } from '../../apiserver/apimachinery/test-control-types.js';
+import { within } from '../../runtime/options/fields.ts';
+import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.ts';
+import { parseFaultRule } from './parse.ts';
+import type { ExecRule, FaultRule } from '../../apiserver/apimachinery/test-control-types.ts';
 
 export interface Rules {
   readonly faults: readonly FaultRule[];

@@ -1,18 +1,18 @@
 // Runs a program, such as kubectl, against one cluster.
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { systemClock } from '../../runtime/time/clock.js';
-import { InputError, isRecord, isString } from '../../runtime/options/fields.js';
-import { aString, type NarrowingOptionType } from '../../runtime/options/option-validation.js';
-import { isWindows, killProgram, toInvocation } from '../../runtime/process/programs.js';
-import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
-import { ClusterError } from '../cluster-error.js';
-import { toMs } from './durations.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { InputError, isRecord, isString } from '../../runtime/options/fields.ts';
+import { aString, type NarrowingOptionType } from '../../runtime/options/option-validation.ts';
+import { isWindows, killProgram, toInvocation } from '../../runtime/process/programs.ts';
+import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.ts';
+import { ClusterError } from '../cluster-error.ts';
+import { toMs } from './durations.ts';
 import type {
   CommandOptions,
   CommandResult,
-} from '../../apiserver/apimachinery/test-control-types.js';
-import { readFields, readOptional } from './read-fields.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
+import { readFields, readOptional } from './read-fields.ts';
 
 const maxOutputBytes = 256 * 1024 * 1024;
 

@@ -1,12 +1,12 @@
 // Waits until the cluster has settled, meaning that the store has not changed for a quiet period.
 // On timeout, the error lists the write requests that made the changes.
-import { sleep, systemClock } from '../../runtime/time/clock.js';
-import type { ApiDeps } from '../../apiserver/api-deps.js';
-import type { WriteObserver } from '../../apiserver/rest/rest-deps.js';
-import type { RestRequest } from '../../apiserver/rest/rest-request.js';
-import type { Simulation } from '../../simulation/simulation.js';
-import { WaitTimeoutError } from '../cluster-error.js';
-import { keepProcessAlive } from '../../runtime/process/keep-process-alive.js';
+import { sleep, systemClock } from '../../runtime/time/clock.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
+import type { WriteObserver } from '../../apiserver/rest/rest-deps.ts';
+import type { RestRequest } from '../../apiserver/rest/rest-request.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { WaitTimeoutError } from '../cluster-error.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
 
 export type SettleDeps = Pick<ApiDeps, 'caches' | 'layout' | 'writeObservers'>;
 

@@ -1,21 +1,21 @@
 // The one implementation of each test control. The library and the JSON routes both call it, so it
 // validates all of its input.
 import { setMaxListeners } from 'node:events';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { InputError } from '../../runtime/options/fields.js';
-import type { NarrowingOptionType } from '../../runtime/options/option-validation.js';
-import { formatOptionValue } from '../../runtime/options/option-validation.js';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient, ObjectRef } from '../../apiserver/apimachinery/local-client-types.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import { checkRef } from '../../apiserver/object-client/check-arguments.js';
-import { ClusterError, WaitTimeoutError } from '../cluster-error.js';
-import type { RestoreResetPoint } from './reset.js';
-import { settle, waitUntilIdle } from './settle.js';
-import type { PodBehavior, PodFailure } from '../../simulation/behaviors/types.js';
-import type { Controls } from '../../simulation/controls.js';
-import type { Simulation } from '../../simulation/simulation.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { InputError } from '../../runtime/options/fields.ts';
+import type { NarrowingOptionType } from '../../runtime/options/option-validation.ts';
+import { formatOptionValue } from '../../runtime/options/option-validation.ts';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient, ObjectRef } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import { checkRef } from '../../apiserver/object-client/check-arguments.ts';
+import { ClusterError, WaitTimeoutError } from '../cluster-error.ts';
+import type { RestoreResetPoint } from './reset.ts';
+import { settle, waitUntilIdle } from './settle.ts';
+import type { PodBehavior, PodFailure } from '../../simulation/behaviors/types.ts';
+import type { Controls } from '../../simulation/controls.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
 import {
   summarizeByCount,
   describeNearMatches,
@@ -23,16 +23,16 @@ import {
   describeRequest,
   describeUnreadyPods,
   describeWorkloadsWithoutNodes,
-} from './diagnosis.js';
-import { readDurations, toMs } from './durations.js';
-import { ExecScripts } from './exec-scripts.js';
-import { FaultSet } from './fault-set.js';
-import type { LagClock } from './faulty-watch.js';
-import type { Fault } from './fault.js';
-import { isRejected, writeVerbs } from './match.js';
-import { parseExecRule, parseFaultRule, parseQuery } from './parse.js';
-import type { RequestLog } from './request-log.js';
-import type { Rules } from './rules-file.js';
+} from './diagnosis.ts';
+import { readDurations, toMs } from './durations.ts';
+import { ExecScripts } from './exec-scripts.ts';
+import { FaultSet } from './fault-set.ts';
+import type { LagClock } from './faulty-watch.ts';
+import type { Fault } from './fault.ts';
+import { isRejected, writeVerbs } from './match.ts';
+import { parseExecRule, parseFaultRule, parseQuery } from './parse.ts';
+import type { RequestLog } from './request-log.ts';
+import type { Rules } from './rules-file.ts';
 import type {
   CommandOptions,
   CommandResult,
@@ -44,11 +44,11 @@ import type {
   RequestMatch,
   RequestRecord,
   UnmatchedRule,
-} from '../../apiserver/apimachinery/test-control-types.js';
-import type { SettleDeps } from './settle.js';
-import type { ClientOptions } from '../../apiserver/rest/local-client.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { readFields, readOptional } from './read-fields.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
+import type { SettleDeps } from './settle.ts';
+import type { ClientOptions } from '../../apiserver/rest/local-client.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { readFields, readOptional } from './read-fields.ts';
 
 const aCount: NarrowingOptionType<number> = {
   description: 'an integer of at least 1',
@@ -385,7 +385,7 @@ export class TestControls {
     args: readonly string[],
     options: CommandOptions,
   ): Promise<CommandResult> {
-    const { runCommand } = await import('./run-command.js');
+    const { runCommand } = await import('./run-command.ts');
     this.checkRunning();
     const cluster = { kubeconfigPath: kubeconfigPath(), stopped: this.#stopped.signal };
     return runCommand(program, args, options, cluster);

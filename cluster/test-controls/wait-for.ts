@@ -6,14 +6,14 @@ import type {
   LocalClient,
   ObjectRef,
   Stored,
-} from '../../apiserver/apimachinery/local-client-types.js';
-import { checkRef } from '../../apiserver/object-client/check-arguments.js';
-import { nameOf } from '../../apiserver/object-client/target.js';
-import type { WatchedCollection } from '../../client/list-watch/list-and-watch.js';
-import { watchStates } from '../../client/list-watch/watch-states.js';
-import { toMs } from './durations.js';
-import { observeAssertions } from './observe-assertions.js';
-import type { Waits } from './wait-types.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
+import { checkRef } from '../../apiserver/object-client/check-arguments.ts';
+import { nameOf } from '../../apiserver/object-client/target.ts';
+import type { WatchedCollection } from '../../client/list-watch/list-and-watch.ts';
+import { watchStates } from '../../client/list-watch/watch-states.ts';
+import { toMs } from './durations.ts';
+import { observeAssertions } from './observe-assertions.ts';
+import type { Waits } from './wait-types.ts';
 
 interface Cluster {
   client(): LocalClient;

@@ -1,6 +1,6 @@
 // The public types of the waits that wait-for.ts implements.
-import type { ObjectRef, Stored } from '../../apiserver/apimachinery/local-client-types.js';
-import type { Duration } from '../../apiserver/apimachinery/test-control-types.js';
+import type { ObjectRef, Stored } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { Duration } from '../../apiserver/apimachinery/test-control-types.ts';
 
 /** The default type of an awaited object, so that `object.status` compiles without a type. */
 // oxlint-disable-next-line typescript/no-explicit-any -- a test asserts the fields that it reads

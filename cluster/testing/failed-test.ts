@@ -1,7 +1,7 @@
 // Detects a failed test from an afterEach hook, which each framework allows in its own way.
 import { inspect } from 'node:util';
-import type { TestFailure } from '../index.js';
-import type { Framework } from './framework.js';
+import type { TestFailure } from '../index.ts';
+import type { Framework } from './framework.ts';
 
 /** The first argument of a hook: `task` in vitest, and the other fields in node:test. */
 interface HookArgument {

@@ -7,15 +7,15 @@ import {
   type LogLine,
   type TestFailure,
   type UnmatchedRule,
-} from '../index.js';
-import { KubeconfigFile } from '../server/certs/kubeconfig-file.js';
-import { printWarning } from '../server/print-warning.js';
-import { keepOnFailure, readKeepOnFailureMs } from '../server/keep-on-failure.js';
-import { readReportDirectory, writeTestReport } from '../server/report-file.js';
-import { createWaits, withDiagnosis, type Wait } from '../test-controls/wait-for.js';
-import { withFailureHook } from './failed-test.js';
-import { addHook, trackTests, type Framework } from './framework.js';
-import { isolateEnvironment, redirectEnvironment } from './redirect-environment.js';
+} from '../index.ts';
+import { KubeconfigFile } from '../server/certs/kubeconfig-file.ts';
+import { printWarning } from '../server/print-warning.ts';
+import { keepOnFailure, readKeepOnFailureMs } from '../server/keep-on-failure.ts';
+import { readReportDirectory, writeTestReport } from '../server/report-file.ts';
+import { createWaits, withDiagnosis, type Wait } from '../test-controls/wait-for.ts';
+import { withFailureHook } from './failed-test.ts';
+import { addHook, trackTests, type Framework } from './framework.ts';
+import { isolateEnvironment, redirectEnvironment } from './redirect-environment.ts';
 
 /** The options of {@link testCluster}. */
 export interface TestClusterOptions extends ClusterOptions {
@@ -33,7 +33,7 @@ export interface TestCluster extends Cluster {
 }
 
 export type { Framework };
-export type { UntypedObject } from '../test-controls/wait-types.js';
+export type { UntypedObject } from '../test-controls/wait-types.ts';
 
 /** The default timeout of a hook is five seconds in jest and two in mocha, which a busy machine exceeds. */
 const startTimeoutMs = 120_000;

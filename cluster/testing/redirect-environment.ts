@@ -4,8 +4,8 @@
 import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
-import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
-import { testClusterVariable } from '../../client/test-isolation.js';
+import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.ts';
+import { testClusterVariable } from '../../client/test-isolation.ts';
 
 type Environment = Record<string, string | undefined>;
 

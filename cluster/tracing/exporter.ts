@@ -21,12 +21,12 @@ import {
   resourceFromAttributes,
 } from '@opentelemetry/resources';
 import { BatchSpanProcessor, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace';
-import { RequestSpanCollector, type RequestTrace } from '../../console/request-spans.js';
-import { Recorder, type RecorderSource } from '../../console/recorder.js';
-import { hostAndPort } from '../../runtime/net/host-and-port.js';
-import { chooseProxy } from '../../runtime/net/proxy.js';
-import { spanNameForRoute } from './route.js';
-import type { TracingConfig } from './tracing-config.js';
+import { RequestSpanCollector, type RequestTrace } from '../../console/request-spans.ts';
+import { Recorder, type RecorderSource } from '../../console/recorder.ts';
+import { hostAndPort } from '../../runtime/net/host-and-port.ts';
+import { chooseProxy } from '../../runtime/net/proxy.ts';
+import { spanNameForRoute } from './route.ts';
+import type { TracingConfig } from './tracing-config.ts';
 
 export interface SpanExport {
   /** Flushes the remaining spans, if the collector is reachable. */

@@ -1,6 +1,6 @@
 // Names a request's span after its route template, as kube-apiserver does, so that similar spans
 // can be aggregated.
-import { parseRequestInfo, type RequestInfo } from '../../apiserver/http/filters/request-info.js';
+import { parseRequestInfo, type RequestInfo } from '../../apiserver/http/filters/request-info.ts';
 
 /**
  * Returns a name such as `GET /api/v1/namespaces/{:namespace}/pods/{:name}`, or only the method for

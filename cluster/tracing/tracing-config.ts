@@ -1,14 +1,14 @@
 // Parses the TracingConfiguration of --tracing-config-file, which sets the collector endpoint and
 // the sampling rate.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { UsageError } from '../flags/config.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { UsageError } from '../flags/config.ts';
 import {
   readConfigFile,
   struct,
   configApiVersions,
   type ConfigKind,
-} from '../../apiserver/apimachinery/config-file.js';
-import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
+} from '../../apiserver/apimachinery/config-file.ts';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.ts';
 
 export interface TracingConfig {
   /** A plaintext gRPC target: `host:port` or `unix:///path`. */

@@ -1,8 +1,8 @@
 // Records each committed entry, to report one that is lost while the current-term rule is off.
-import type { Entry, MemberId } from '../../store/consensus/raft/message.js';
-import type { Raft } from '../../store/consensus/raft/raft.js';
-import { nameOf, toLabEntry } from './lab-state.js';
-import type { Member } from './member.js';
+import type { Entry, MemberId } from '../../store/consensus/raft/message.ts';
+import type { Raft } from '../../store/consensus/raft/raft.ts';
+import { nameOf, toLabEntry } from './lab-state.ts';
+import type { Member } from './member.ts';
 
 interface Commit {
   readonly entry: Entry;

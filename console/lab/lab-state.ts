@@ -1,10 +1,10 @@
 // Converts the state of the lab's cluster to plain data, with names in place of member IDs.
 import assert from 'node:assert/strict';
-import { fieldsOf } from '../../store/consensus/raft/inspect.js';
-import type { Entry, MemberId, Message } from '../../store/consensus/raft/message.js';
-import { quorumIndex } from '../../store/consensus/raft/quorum.js';
-import type { Raft } from '../../store/consensus/raft/raft.js';
-import type { MessageFields, RaftState, Verdict } from '../../store/consensus/raft/report.js';
+import { fieldsOf } from '../../store/consensus/raft/inspect.ts';
+import type { Entry, MemberId, Message } from '../../store/consensus/raft/message.ts';
+import { quorumIndex } from '../../store/consensus/raft/quorum.ts';
+import type { Raft } from '../../store/consensus/raft/raft.ts';
+import type { MessageFields, RaftState, Verdict } from '../../store/consensus/raft/report.ts';
 
 export interface LabEntry {
   readonly index: number;

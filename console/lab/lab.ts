@@ -14,9 +14,9 @@ import {
   type Entry,
   type MemberId,
   type Message,
-} from '../../store/consensus/raft/message.js';
-import { CommitHistory } from './commit-history.js';
-import type { Experiment } from './experiments/experiment.js';
+} from '../../store/consensus/raft/message.ts';
+import { CommitHistory } from './commit-history.ts';
+import type { Experiment } from './experiments/experiment.ts';
 import {
   majorityIndexOf,
   nameOf,
@@ -27,9 +27,9 @@ import {
   type LabMember,
   type LabState,
   type PendingMessage,
-} from './lab-state.js';
-import { defaultSettings, MemoryDisk, type Member } from './member.js';
-import { matching, TranscriptCluster } from './transcript-cluster.js';
+} from './lab-state.ts';
+import { defaultSettings, MemoryDisk, type Member } from './member.ts';
+import { matching, TranscriptCluster } from './transcript-cluster.ts';
 
 const encoder = new TextEncoder();
 const encodeWrite = (value: number): Uint8Array => encoder.encode(`x=${value}`);

@@ -1,6 +1,6 @@
 // A position as a URL fragment: `#lab=figure-8&step=7&sum=1x2y&commands=drop+m52.crash+1`.
-import { experiments } from './experiments/experiments.js';
-import { ImpossibleCommand, maxCommands, replay, type Position } from './position.js';
+import { experiments } from './experiments/experiments.ts';
+import { ImpossibleCommand, maxCommands, replay, type Position } from './position.ts';
 
 type ParsedLink =
   | { readonly type: 'valid'; readonly position: Position }

@@ -2,8 +2,8 @@
 // data, and a state machine that lists the applied entries. The caller delivers the messages.
 
 import assert from 'node:assert/strict';
-import { Raft } from '../../store/consensus/raft/raft.js';
-import { decodeConfChange } from '../../store/consensus/raft/membership.js';
+import { Raft } from '../../store/consensus/raft/raft.ts';
+import { decodeConfChange } from '../../store/consensus/raft/membership.ts';
 import type {
   Entry,
   HardState,
@@ -14,7 +14,7 @@ import type {
   Ready,
   SnapshotMetadata,
   StableLog,
-} from '../../store/consensus/raft/message.js';
+} from '../../store/consensus/raft/message.ts';
 
 /** The state machine's state: every applied entry, in order. */
 export type State = readonly Entry[];

@@ -1,6 +1,6 @@
 // The whole state of the lab. Each change replays it from the start, so Undo and links need no more.
-import { commandsBefore, type Experiment } from './experiments/experiment.js';
-import { Lab } from './lab.js';
+import { commandsBefore, type Experiment } from './experiments/experiment.ts';
+import { Lab } from './lab.ts';
 
 export interface Position {
   readonly experiment: Experiment;

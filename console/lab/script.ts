@@ -1,8 +1,8 @@
 // Finds what remains of an experiment's next step after the student's own commands, in parts that
 // are small enough to watch. A play adds them to the position as if the student had given them.
-import type { LabState, PendingMessage } from './lab-state.js';
-import type { Lab } from './lab.js';
-import { replay, type Position } from './position.js';
+import type { LabState, PendingMessage } from './lab-state.ts';
+import type { Lab } from './lab.ts';
+import { replay, type Position } from './position.ts';
 
 /** A command of one tick or one round of delivery at most. */
 interface Part {

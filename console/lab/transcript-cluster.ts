@@ -10,8 +10,8 @@
 //   save 1, release 1      Finish its oldest save; finish all of them.
 //   crash 1, restart 1     Lose unsaved data; start from disk.
 import assert from 'node:assert/strict';
-import type { MemberId, Message, Ready } from '../../store/consensus/raft/message.js';
-import { Member, type MemoryDisk, type Packet, type Settings } from './member.js';
+import type { MemberId, Message, Ready } from '../../store/consensus/raft/message.ts';
+import { Member, type MemoryDisk, type Packet, type Settings } from './member.ts';
 
 interface PooledPacket extends Packet {
   /** The messages are numbered `m1`, `m2` … in the order sent. */

@@ -1,7 +1,7 @@
-import { exists, isAbsent } from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
-import { created, deleted, readKey, request, responded } from './results.js';
+import { exists, isAbsent } from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { created, deleted, readKey, request, responded } from './results.ts';
 
 export const whatIsStored: Lesson = {
   title: 'What is stored',

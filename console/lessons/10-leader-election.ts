@@ -1,7 +1,7 @@
-import { exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.js';
-import type { Lesson, Observation } from './lesson.js';
-import { links } from './links.js';
-import { became, created, reached, restarted } from './results.js';
+import { exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.ts';
+import type { Lesson, Observation } from './lesson.ts';
+import { links } from './links.ts';
+import { became, created, reached, restarted } from './results.ts';
 
 const isFollowerAgain: Observation = ({ first, cluster }) =>
   first.type === 'state' && cluster.wasLeader(first.member) && cluster.leader.name !== first.member;

@@ -1,8 +1,8 @@
-import type { ObjectName, SeenRequest } from './cluster-state.js';
-import { exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.js';
-import type { Lesson, Observation } from './lesson.js';
-import { links } from './links.js';
-import { became, created, reached } from './results.js';
+import type { ObjectName, SeenRequest } from './cluster-state.ts';
+import { exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.ts';
+import type { Lesson, Observation } from './lesson.ts';
+import { links } from './links.ts';
+import { became, created, reached } from './results.ts';
 
 const fiveNames = (prefix: string): ObjectName[] =>
   [1, 2, 3, 4, 5].map((n) => `configmaps/${prefix}-${n}` as const);

@@ -1,7 +1,7 @@
-import { condition, exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.js';
-import type { Lesson, Observation } from './lesson.js';
-import { links } from './links.js';
-import { became, reached, reported, request, responded, wrote } from './results.js';
+import { condition, exists, hasFaults, hasThreeMembers, isAbsent } from './conditions.ts';
+import type { Lesson, Observation } from './lesson.ts';
+import { links } from './links.ts';
+import { became, reached, reported, request, responded, wrote } from './results.ts';
 
 const readEachCopy = 'frontdesk learn read /registry/configmaps/default/light';
 

@@ -1,7 +1,7 @@
-import { exists, isAbsent, isInSnapshot } from './conditions.js';
-import type { Lesson, Observation } from './lesson.js';
-import { links } from './links.js';
-import { became, created, deleted, reported, request, responded } from './results.js';
+import { exists, isAbsent, isInSnapshot } from './conditions.ts';
+import type { Lesson, Observation } from './lesson.ts';
+import { links } from './links.ts';
+import { became, created, deleted, reported, request, responded } from './results.ts';
 
 const treasure = 'configmaps/treasure';
 

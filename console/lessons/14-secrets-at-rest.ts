@@ -5,10 +5,10 @@ import {
   hasHistory,
   isAbsent,
   isInSnapshot,
-} from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
-import { created, deleted, readKey, reported, typed } from './results.js';
+} from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { created, deleted, readKey, reported, typed } from './results.ts';
 
 const login = 'secrets/login';
 

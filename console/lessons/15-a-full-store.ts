@@ -1,6 +1,6 @@
-import { exists, hasHistory, isAbsent, isCompacted, isDefragmented } from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
+import { exists, hasHistory, isAbsent, isCompacted, isDefragmented } from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
 import {
   created,
   defragmented,
@@ -10,7 +10,7 @@ import {
   responded,
   typed,
   wrote,
-} from './results.js';
+} from './results.ts';
 
 const bulk = 'configmaps/bulk';
 

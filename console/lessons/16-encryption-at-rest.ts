@@ -6,9 +6,9 @@ import {
   isAbsent,
   isCompacted,
   isInSnapshot,
-} from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
+} from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
 import {
   created,
   defragmented,
@@ -18,7 +18,7 @@ import {
   responded,
   typed,
   wrote,
-} from './results.js';
+} from './results.ts';
 
 const bank = 'secrets/bank';
 const isPlain = exists(bank, { version: 1, summary: 'not shown here' });

@@ -5,9 +5,9 @@ import {
   hasFaults,
   hasThreeMembers,
   isAbsent,
-} from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
+} from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
 import {
   became,
   created,
@@ -18,7 +18,7 @@ import {
   switchedControllers,
   typed,
   typedAndFailed,
-} from './results.js';
+} from './results.ts';
 
 const steady = 'pods/steady';
 

@@ -1,8 +1,8 @@
-import type { ClusterState } from './cluster-state.js';
-import { condition, hasThreeMembers, isAbsent } from './conditions.js';
-import type { Condition, Lesson } from './lesson.js';
-import { links } from './links.js';
-import { created, reached, typed, typedAndFailed } from './results.js';
+import type { ClusterState } from './cluster-state.ts';
+import { condition, hasThreeMembers, isAbsent } from './conditions.ts';
+import type { Condition, Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { created, reached, typed, typedAndFailed } from './results.ts';
 
 const findId = '$(etcdctl member list | grep member-3 | cut -d, -f1)';
 

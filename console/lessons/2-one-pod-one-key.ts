@@ -1,7 +1,7 @@
-import { controllersAreStopped, exists, isAbsent } from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
-import { created, reached, request, responded, wrote } from './results.js';
+import { controllersAreStopped, exists, isAbsent } from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { created, reached, request, responded, wrote } from './results.ts';
 
 export const onePodOneKey: Lesson = {
   title: 'One Pod, one key',

@@ -1,7 +1,7 @@
-import { exists, hasHistory, isAbsent, type Content } from './conditions.js';
-import type { Lesson, Observation } from './lesson.js';
-import { links } from './links.js';
-import { readHistory, request, responded, typed, wrote } from './results.js';
+import { exists, hasHistory, isAbsent, type Content } from './conditions.ts';
+import type { Lesson, Observation } from './lesson.ts';
+import { links } from './links.ts';
+import { readHistory, request, responded, typed, wrote } from './results.ts';
 
 const price = 'configmaps/price';
 

@@ -1,7 +1,7 @@
-import { exists, isAbsent } from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
-import { request, responded, typed, wrote } from './results.js';
+import { exists, isAbsent } from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { request, responded, typed, wrote } from './results.ts';
 
 const applyRed = 'kubectl apply --server-side --field-manager=ci -f paint.yaml';
 const applyBlue = 'kubectl apply --server-side --field-manager=ops -f blue.yaml';

@@ -1,7 +1,7 @@
-import { exists, hasHistory, isAbsent, type Content } from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
-import { created, deleted, reached, readHistory, typed, wrote } from './results.js';
+import { exists, hasHistory, isAbsent, type Content } from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { created, deleted, reached, readHistory, typed, wrote } from './results.ts';
 
 const removeFinalizer = "kubectl patch configmap parent -p 'metadata: {finalizers: null}'";
 

@@ -1,7 +1,7 @@
-import { exists, hasHistory, isAbsent, isCompacted, isWatched } from './conditions.js';
-import type { Lesson, Observation } from './lesson.js';
-import { links } from './links.js';
-import { created, reached, request, responded, wrote } from './results.js';
+import { exists, hasHistory, isAbsent, isCompacted, isWatched } from './conditions.ts';
+import type { Lesson, Observation } from './lesson.ts';
+import { links } from './links.ts';
+import { created, reached, request, responded, wrote } from './results.ts';
 
 const watchFromRv =
   'kubectl get --raw "/api/v1/configmaps?watch=1&resourceVersion=$rv&timeoutSeconds=2"';

@@ -1,4 +1,4 @@
-import type { ClusterState, StoredObject } from './cluster-state.js';
+import type { ClusterState, StoredObject } from './cluster-state.ts';
 import {
   condition,
   controllersAreStopped,
@@ -6,10 +6,10 @@ import {
   exists,
   hasHistory,
   isAbsent,
-} from './conditions.js';
-import type { Lesson, Observation } from './lesson.js';
-import { links } from './links.js';
-import { reached, readHistory, switchedControllers, wrote } from './results.js';
+} from './conditions.ts';
+import type { Lesson, Observation } from './lesson.ts';
+import { links } from './links.ts';
+import { reached, readHistory, switchedControllers, wrote } from './results.ts';
 
 const shop = 'deployments/shop';
 const stored = { version: 1, summary: '2 × nginx, none ready' };

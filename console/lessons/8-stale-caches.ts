@@ -1,8 +1,8 @@
-import type { ClusterState, ObjectName } from './cluster-state.js';
-import { condition, controllersAreStopped, hasFaults, isAbsent, isWatched } from './conditions.js';
-import type { Condition, Lesson } from './lesson.js';
-import { links } from './links.js';
-import { reached, reported, request, responded, switchedControllers } from './results.js';
+import type { ClusterState, ObjectName } from './cluster-state.ts';
+import { condition, controllersAreStopped, hasFaults, isAbsent, isWatched } from './conditions.ts';
+import type { Condition, Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { reached, reported, request, responded, switchedControllers } from './results.ts';
 
 /**
  * Returns a shell loop that creates a Pod each time it finds none in cache.txt. Watch events are held

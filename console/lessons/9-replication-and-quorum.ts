@@ -1,7 +1,7 @@
-import { exists, hasThreeMembers, isAbsent } from './conditions.js';
-import type { Lesson } from './lesson.js';
-import { links } from './links.js';
-import { became, created, reported, request, responded, restarted } from './results.js';
+import { exists, hasThreeMembers, isAbsent } from './conditions.ts';
+import type { Lesson } from './lesson.ts';
+import { links } from './links.ts';
+import { became, created, reported, request, responded, restarted } from './results.ts';
 
 export const replicationAndQuorum: Lesson = {
   title: 'Raft: replication and quorum',

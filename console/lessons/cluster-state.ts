@@ -1,7 +1,7 @@
 // The state of the cluster as the console's events report it. The preconditions and the results of
 // a lesson's steps read it.
-import type { ListedKey } from '../api-types.js';
-import type { ConsoleEvent, EventOfType, KeyChange, ListedMember, MemberState } from '../events.js';
+import type { ListedKey } from '../api-types.ts';
+import type { ConsoleEvent, EventOfType, KeyChange, ListedMember, MemberState } from '../events.ts';
 
 /** Names an object of the namespace `default`, such as `configmaps/notes`. */
 export type ObjectName = `${string}/${string}`;

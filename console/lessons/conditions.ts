@@ -1,7 +1,7 @@
 // The conditions on the cluster that several lessons have in common.
-import type { DeletionField } from '../events.js';
-import type { ClusterFault, ClusterState, ObjectName, StoredObject } from './cluster-state.js';
-import type { Condition } from './lesson.js';
+import type { DeletionField } from '../events.ts';
+import type { ClusterFault, ClusterState, ObjectName, StoredObject } from './cluster-state.ts';
+import type { Condition } from './lesson.ts';
 
 /** @param difference Tells the learner what differs if the condition does not hold. */
 export const condition =

@@ -1,8 +1,8 @@
 // The lesson format. Each lesson is a data file, from which the
 // UI's drawer and docs/lessons/ are generated. progress.ts decides when a step is done.
-import type { ConsoleEvent, ControlCommand, MonitorQuery } from '../events.js';
-import type { ClusterFault, ClusterState } from './cluster-state.js';
-import type { ExperimentName } from './experiment-titles.js';
+import type { ConsoleEvent, ControlCommand, MonitorQuery } from '../events.ts';
+import type { ClusterFault, ClusterState } from './cluster-state.ts';
+import type { ExperimentName } from './experiment-titles.ts';
 
 /**
  * The part of a write's path that a lesson is about. The other parts get no captions. `raft` and

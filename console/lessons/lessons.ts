@@ -1,23 +1,23 @@
 // The lessons, in the order of the course. A file's name starts with its lesson's number.
-import { whatIsStored } from './1-what-is-stored.js';
-import { onePodOneKey } from './2-one-pod-one-key.js';
-import { revisionsAndConflicts } from './3-revisions-and-conflicts.js';
-import { whatApplyStores } from './4-what-apply-stores.js';
-import { whatADeletionWrites } from './5-what-a-deletion-writes.js';
-import { watchAndCompaction } from './6-watch-and-compaction.js';
-import { deploymentToPods } from './7-deployment-to-pods.js';
-import { staleCaches } from './8-stale-caches.js';
-import { replicationAndQuorum } from './9-replication-and-quorum.js';
-import { leaderElection } from './10-leader-election.js';
-import { writeLatency } from './11-write-latency.js';
-import { partitionedLeader } from './12-partitioned-leader.js';
-import { backupAndRestore } from './13-backup-and-restore.js';
-import { secretsAtRest } from './14-secrets-at-rest.js';
-import { aFullStore } from './15-a-full-store.js';
-import { encryptionAtRest } from './16-encryption-at-rest.js';
-import { isTheStoreHealthy } from './17-is-the-store-healthy.js';
-import { replaceAMember } from './18-replace-a-member.js';
-import type { Lesson } from './lesson.js';
+import { whatIsStored } from './1-what-is-stored.ts';
+import { onePodOneKey } from './2-one-pod-one-key.ts';
+import { revisionsAndConflicts } from './3-revisions-and-conflicts.ts';
+import { whatApplyStores } from './4-what-apply-stores.ts';
+import { whatADeletionWrites } from './5-what-a-deletion-writes.ts';
+import { watchAndCompaction } from './6-watch-and-compaction.ts';
+import { deploymentToPods } from './7-deployment-to-pods.ts';
+import { staleCaches } from './8-stale-caches.ts';
+import { replicationAndQuorum } from './9-replication-and-quorum.ts';
+import { leaderElection } from './10-leader-election.ts';
+import { writeLatency } from './11-write-latency.ts';
+import { partitionedLeader } from './12-partitioned-leader.ts';
+import { backupAndRestore } from './13-backup-and-restore.ts';
+import { secretsAtRest } from './14-secrets-at-rest.ts';
+import { aFullStore } from './15-a-full-store.ts';
+import { encryptionAtRest } from './16-encryption-at-rest.ts';
+import { isTheStoreHealthy } from './17-is-the-store-healthy.ts';
+import { replaceAMember } from './18-replace-a-member.ts';
+import type { Lesson } from './lesson.ts';
 
 export const lessonsBySubject: Readonly<Record<string, readonly Lesson[]>> = {
   'Objects and revisions': [

@@ -1,10 +1,10 @@
 // Tracks a learner's progress through a lesson. A step is done when its result is seen, and its
 // precondition held just before that result began.
-import type { Time } from '../events.js';
-import type { ClusterState } from './cluster-state.js';
-import { hasFaults } from './conditions.js';
-import type { Lesson, LessonEvent, LessonStep } from './lesson.js';
-import { listSetUpCommands, type ShellCommand } from './set-up.js';
+import type { Time } from '../events.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { hasFaults } from './conditions.ts';
+import type { Lesson, LessonEvent, LessonStep } from './lesson.ts';
+import { listSetUpCommands, type ShellCommand } from './set-up.ts';
 
 /** The serializable state of a lesson in progress. */
 export interface LessonPosition {

@@ -1,9 +1,9 @@
 // The observations from which the results of steps are made. The changes of keys and the events of
 // requests arrive in separate streams, so a result never relies on the order between the two.
-import type { ConsoleEvent, EventOfType, MemberState } from '../events.js';
-import { objectNameOf, type ObjectName, type SeenRequest } from './cluster-state.js';
-import { findDifference, hasFaults, isDefragmented, type Content } from './conditions.js';
-import type { Condition, LessonStep, Observation } from './lesson.js';
+import type { ConsoleEvent, EventOfType, MemberState } from '../events.ts';
+import { objectNameOf, type ObjectName, type SeenRequest } from './cluster-state.ts';
+import { findDifference, hasFaults, isDefragmented, type Content } from './conditions.ts';
+import type { Condition, LessonStep, Observation } from './lesson.ts';
 
 export const reported =
   <Type extends ConsoleEvent['type']>(

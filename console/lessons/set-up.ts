@@ -1,4 +1,4 @@
-import type { Lesson, LessonStep } from './lesson.js';
+import type { Lesson, LessonStep } from './lesson.ts';
 
 export type ShellCommand = Pick<LessonStep, 'command' | 'control' | 'keepsRunning'>;
 

@@ -1,5 +1,5 @@
 // Measures the latency of writes for the chart in the lesson on latency.
-import type { ConsoleEvent, Time } from '../events.js';
+import type { ConsoleEvent, Time } from '../events.ts';
 
 /** One write, or consecutive writes whose names differ only in a numeric suffix. */
 export interface WriteLatency {

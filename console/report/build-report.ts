@@ -1,19 +1,19 @@
 // Turns recordings into a report without Secret values, and a report into one HTML file.
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
-import { bundlePath } from '../../apiserver/paths.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import { isSmallEnoughToParse, parseObject } from '../stored-value.js';
-import { mergeWrites } from './log-rows.js';
-import { packReport } from './packed-report.js';
-import { nameOf, type RecordedWrite, type Recording } from './recording.js';
-import { Redactor, type RedactorOptions } from '../../client/redaction/redactor.js';
-import type { LogRow, Report, ReportSummary, RunLog } from './report-types.js';
-import { yamlDiff } from './yaml-diff.js';
+import { getStringMap } from '../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.ts';
+import { bundlePath } from '../../apiserver/paths.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
+import { isSmallEnoughToParse, parseObject } from '../stored-value.ts';
+import { mergeWrites } from './log-rows.ts';
+import { packReport } from './packed-report.ts';
+import { nameOf, type RecordedWrite, type Recording } from './recording.ts';
+import { Redactor, type RedactorOptions } from '../../client/redaction/redactor.ts';
+import type { LogRow, Report, ReportSummary, RunLog } from './report-types.ts';
+import { yamlDiff } from './yaml-diff.ts';
 
 export interface ReportInput {
   readonly summary: ReportSummary;

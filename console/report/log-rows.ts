@@ -1,6 +1,6 @@
 // Merges a recording's requests and writes into one list, in which each write is under its request.
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
-import { nameOf, type RecordedWrite, type Recording } from './recording.js';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.ts';
+import { nameOf, type RecordedWrite, type Recording } from './recording.ts';
 
 export interface RequestWithWrites {
   readonly request: RequestRecord;

@@ -1,6 +1,6 @@
 // The form in which a report is stored and sent. Rows repeat most of their values, so each value is
 // stored once. It is plain JSON, so that a secret scanner can read it.
-import type { LogRow, Report, RunLog } from './report-types.js';
+import type { LogRow, Report, RunLog } from './report-types.ts';
 
 export interface PackedReport extends Omit<Report, 'runs'> {
   readonly fields: readonly string[];

@@ -1,11 +1,11 @@
 // Copies the requests and writes of a cluster, so that a report can be made after it has stopped.
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
-import type { Author } from '../../apiserver/storage/revision-timeline.js';
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
-import type { KeyValueStore } from '../../store/index.js';
-import type { ResourceOfKey } from '../viewer-permissions.js';
-import { rangeOf, readHistory, typeOfChange } from '../stored-value.js';
-import type { HoldPurpose } from './report-types.js';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.ts';
+import type { Author } from '../../apiserver/storage/revision-timeline.ts';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
+import type { KeyValueStore } from '../../store/index.ts';
+import type { ResourceOfKey } from '../viewer-permissions.ts';
+import { rangeOf, readHistory, typeOfChange } from '../stored-value.ts';
+import type { HoldPurpose } from './report-types.ts';
 
 export interface RecordedWrite {
   readonly key: string;

@@ -2,7 +2,7 @@
 import type {
   FaultAction,
   RequestRecord,
-} from '../../apiserver/apimachinery/test-control-types.js';
+} from '../../apiserver/apimachinery/test-control-types.ts';
 
 /** The change of one key. */
 export interface ObjectChange {

@@ -1,8 +1,8 @@
 // Compares two versions of an object as YAML, and keeps the changed lines with their parent keys.
 import { isDeepStrictEqual } from 'node:util';
 import { diffArrays } from 'diff';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.ts';
 
 const contextLines = 2;
 const maxLines = 300;

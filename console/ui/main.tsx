@@ -1,10 +1,10 @@
 // The entry point of the console's own page, where it has the whole window and the URL.
 import { effect } from '@preact/signals';
 import { render } from 'preact';
-import { LessonDrawer } from './components/lesson-drawer.js';
-import { Page, startConsole } from './start-console.js';
-import { isLabLink } from './state/open-lab.js';
-import { createUrlUpdater, openLinkedChallenge, restoreFromUrl } from './state/url-sync.js';
+import { LessonDrawer } from './components/lesson-drawer.tsx';
+import { Page, startConsole } from './start-console.tsx';
+import { isLabLink } from './state/open-lab.tsx';
+import { createUrlUpdater, openLinkedChallenge, restoreFromUrl } from './state/url-sync.tsx';
 
 const { app, lessons } = startConsole({
   readLink: () => location.hash.slice(1),

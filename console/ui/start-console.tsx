@@ -1,26 +1,26 @@
 // Starts the UI. It renders the caption, the timeline or request flow view, and the playback bar.
 import { effect } from '@preact/signals';
-import { PlaybackBar } from './components/playback-bar.js';
-import { AppState } from './state/app-state.js';
-import { followLabLinks } from './state/open-lab.js';
-import { LessonsState } from './state/lessons.js';
-import { connectEventSource } from './state/event-source.js';
-import { installKeyboardHandlers, installPointerHandlers } from './components/input-handlers.js';
-import { RequestFlow } from './components/request-flow/request-flow.js';
-import { Timeline } from './components/timeline/timeline.js';
-import { FaultControls } from './components/fault-buttons.js';
-import { ControllerView } from './components/controller-view.js';
-import { RequestTable } from './components/request-table.js';
-import { RaftView } from './components/raft/raft-view.js';
-import { ViewTabs } from './components/view-tabs.js';
-import { Legend } from './components/legend.js';
-import { CaptionArea } from './components/caption.js';
-import { createTimelineContext } from './components/context.js';
-import { inPixels } from './components/shapes.js';
-import { tabsHeight } from './view-model/timeline-layout.js';
-import { embedder, endedCommand } from './state/embedder.js';
-import { capitalize } from './captions/format.js';
-import { Monitor } from './components/monitor.js';
+import { PlaybackBar } from './components/playback-bar.tsx';
+import { AppState } from './state/app-state.tsx';
+import { followLabLinks } from './state/open-lab.tsx';
+import { LessonsState } from './state/lessons.tsx';
+import { connectEventSource } from './state/event-source.tsx';
+import { installKeyboardHandlers, installPointerHandlers } from './components/input-handlers.tsx';
+import { RequestFlow } from './components/request-flow/request-flow.tsx';
+import { Timeline } from './components/timeline/timeline.tsx';
+import { FaultControls } from './components/fault-buttons.tsx';
+import { ControllerView } from './components/controller-view.tsx';
+import { RequestTable } from './components/request-table.tsx';
+import { RaftView } from './components/raft/raft-view.tsx';
+import { ViewTabs } from './components/view-tabs.tsx';
+import { Legend } from './components/legend.tsx';
+import { CaptionArea } from './components/caption.tsx';
+import { createTimelineContext } from './components/context.tsx';
+import { inPixels } from './components/shapes.tsx';
+import { tabsHeight } from './view-model/timeline-layout.ts';
+import { embedder, endedCommand } from './state/embedder.tsx';
+import { capitalize } from './captions/format.ts';
+import { Monitor } from './components/monitor.tsx';
 
 export interface ConsoleState {
   readonly app: AppState;

@@ -1,20 +1,20 @@
 // The HorizontalPodAutoscaler controller. Simulated use changes only when a Pod does, so it reacts
 // to watches and needs no sync period.
-import { getObject, semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
-import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
+import { getObject, semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.ts';
 import {
   compileSelector,
   selectorOf,
   type ClusterView,
   type Index,
-} from '../framework/reconcile/object-cache.js';
+} from '../framework/reconcile/object-cache.ts';
 import {
   withCondition,
   findCondition,
   type Objects,
   type Observed,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -25,9 +25,9 @@ import {
   type ReconcileContext,
   type Reconciler,
   type Result,
-} from '../framework/reconcile/reconciler.js';
-import { scale, updateStatus } from '../framework/reconcile/writes.js';
-import { findScalable, scalableKinds, type Scalable } from '../workloads/scalable.js';
+} from '../framework/reconcile/reconciler.ts';
+import { scale, updateStatus } from '../framework/reconcile/writes.ts';
+import { findScalable, scalableKinds, type Scalable } from '../workloads/scalable.ts';
 import {
   decide,
   limitMessages,
@@ -35,9 +35,9 @@ import {
   withChange,
   withRecommendation,
   type History,
-} from './behavior.js';
-import { evaluateDeclaredMetric, metricsAnnotation } from './declared-metrics.js';
-import { evaluateMetric, toMillis, type PodUsage } from './metrics.js';
+} from './behavior.ts';
+import { evaluateDeclaredMetric, metricsAnnotation } from './declared-metrics.ts';
+import { evaluateMetric, toMillis, type PodUsage } from './metrics.ts';
 
 type Autoscaler = Objects['HorizontalPodAutoscaler'];
 type Condition = readonly [type: string, isTrue: boolean, reason: string, message: string];

@@ -1,7 +1,7 @@
 // Limits how fast a HorizontalPodAutoscaler scales: stabilization windows, scaling policies, and
 // its minimum and maximum.
 import type { AutoscalingV2 } from '../../schemas/built-in-types.js';
-import type { Objects } from '../../apiserver/kinds/objects.js';
+import type { Objects } from '../../apiserver/kinds/objects.ts';
 
 type Spec = Objects['HorizontalPodAutoscaler']['spec'];
 type Rules = AutoscalingV2.HPAScalingRules;

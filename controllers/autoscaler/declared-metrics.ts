@@ -1,14 +1,14 @@
 // Object and External metrics come from an adapter in a cluster. Here an annotation of the
 // HorizontalPodAutoscaler declares their values. Only these metrics can scale from and to zero.
-import { formatQuantity } from '../../apiserver/apimachinery/quantity.js';
-import { isPodReady, isTerminating } from '../../apiserver/kinds/objects.js';
+import { formatQuantity } from '../../apiserver/apimachinery/quantity.ts';
+import { isPodReady, isTerminating } from '../../apiserver/kinds/objects.ts';
 import {
   toMillis,
   type Metric,
   type MetricContext,
   type MetricFailure,
   type Proposal,
-} from './metrics.js';
+} from './metrics.ts';
 
 /** Its value is a list such as `queue_length=30,requests=1500m`. */
 export const metricsAnnotation = 'frontdesk.test/metrics';

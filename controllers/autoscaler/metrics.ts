@@ -5,10 +5,10 @@ import {
   formatQuantity,
   parseQuantity,
   quantityMilliValue,
-} from '../../apiserver/apimachinery/quantity.js';
-import type { Json } from '../../apiserver/apimachinery/kube-object.js';
-import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { isPodReady, isTerminating, type Pod } from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/apimachinery/quantity.ts';
+import type { Json } from '../../apiserver/apimachinery/kube-object.ts';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { isPodReady, isTerminating, type Pod } from '../../apiserver/kinds/objects.ts';
 
 export type Metric = AutoscalingV2.MetricSpec;
 

@@ -1,25 +1,25 @@
 // Automatically approves kubelet client CSRs, for bootstrap and renewal, if the requesting user is
 // authorized. Equivalent to kube-controller-manager's CSR approving controller.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import type { Attributes } from '../../apiserver/auth/authorization/authorizer.js';
-import { getObject, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import type { Attributes } from '../../apiserver/auth/authorization/authorizer.ts';
+import { getObject, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   csrApprovalSubresources,
   type CsrApprovalSubresource,
-} from '../../apiserver/kinds/validation/kubelet-certificate.js';
-import { kubeletClientSigner } from '../../apiserver/kinds/validation/signer-name.js';
-import { controllerIdentity } from '../framework/client.js';
-import { startReconciler } from '../framework/reconcile/start-reconciler.js';
-import { update } from '../framework/reconcile/writes.js';
-import type { ControllerContext } from '../framework/types.js';
+} from '../../apiserver/kinds/validation/kubelet-certificate.ts';
+import { kubeletClientSigner } from '../../apiserver/kinds/validation/signer-name.ts';
+import { controllerIdentity } from '../framework/client.ts';
+import { startReconciler } from '../framework/reconcile/start-reconciler.ts';
+import { update } from '../framework/reconcile/writes.ts';
+import type { ControllerContext } from '../framework/types.ts';
 import {
   certificateControllerAccount,
   hasCsrCondition,
   parseX509Request,
   withCsrCondition,
-} from './csr-helpers.js';
-import { validateCsrForSigner } from './signers.js';
+} from './csr-helpers.ts';
+import { validateCsrForSigner } from './signers.ts';
 
 export const csrApproverName = 'certificatesigningrequest-approving-controller';
 

@@ -2,16 +2,16 @@
 // pending, or once their certificate has expired. Equivalent to kube-controller-manager's CSR
 // cleaner.
 import { X509Certificate } from 'node:crypto';
-import { hourMs } from '../../runtime/time/time-units.js';
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { ControllerContext } from '../framework/types.js';
-import { controllerClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { certificateControllerAccount } from './csr-helpers.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { anyVersion } from '../framework/controller-api.js';
-import { resourceFor } from '../framework/listed-kinds.js';
-import { runPeriodically } from '../framework/periodic.js';
+import { hourMs } from '../../runtime/time/time-units.ts';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { controllerClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.ts';
+import { certificateControllerAccount } from './csr-helpers.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { anyVersion } from '../framework/controller-api.ts';
+import { resourceFor } from '../framework/listed-kinds.ts';
+import { runPeriodically } from '../framework/periodic.ts';
 
 export const csrCleanerName = 'certificatesigningrequest-cleaner-controller';
 

@@ -1,9 +1,9 @@
 // Helpers shared by the CertificateSigningRequest (CSR) controllers. Their writes are conditional on
 // the CSR's resourceVersion, so a client cannot replace a checked CSR with another of the same name.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { parseCsr, type CertificateRequest } from '../../apiserver/pki/csr.js';
-import type { Listed } from '../framework/reconcile/start-reconciler.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { parseCsr, type CertificateRequest } from '../../apiserver/pki/csr.ts';
+import type { Listed } from '../framework/reconcile/start-reconciler.ts';
 
 /** The ServiceAccount of all three controllers. */
 export const certificateControllerAccount = 'certificate-controller';

@@ -6,23 +6,23 @@ import {
   getInt,
   getString,
   getStrings,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { CertificateRequest } from '../../apiserver/pki/csr.js';
-import type { CertificateTemplate } from '../../apiserver/pki/certificates.js';
-import { subjectNames } from '../../apiserver/pki/subject-names.js';
-import type { ControllerContext } from '../framework/types.js';
-import { controllerIdentity } from '../framework/client.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { CertificateRequest } from '../../apiserver/pki/csr.ts';
+import type { CertificateTemplate } from '../../apiserver/pki/certificates.ts';
+import { subjectNames } from '../../apiserver/pki/subject-names.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { controllerIdentity } from '../framework/client.ts';
 import {
   certificateControllerAccount,
   hasCsrCondition,
   parseX509Request,
   withCsrCondition,
-} from './csr-helpers.js';
-import { validateCsrForSigner, signers } from './signers.js';
-import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.js';
-import { update } from '../framework/reconcile/writes.js';
-import type { CsrSigner } from '../../apiserver/pki/pki.js';
+} from './csr-helpers.ts';
+import { validateCsrForSigner, signers } from './signers.ts';
+import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.ts';
+import { update } from '../framework/reconcile/writes.ts';
+import type { CsrSigner } from '../../apiserver/pki/pki.ts';
 
 export const csrSignerName = 'certificatesigningrequest-signing-controller';
 

@@ -1,9 +1,9 @@
 // Deletes each PodCertificateRequest half an hour after its creation, whatever its state. By then
 // the kubelet has read the certificate or made a new request.
-import { controllerIdentity } from '../framework/client.js';
-import { startReconciler } from '../framework/reconcile/start-reconciler.js';
-import { remove } from '../framework/reconcile/writes.js';
-import type { ControllerContext } from '../framework/types.js';
+import { controllerIdentity } from '../framework/client.ts';
+import { startReconciler } from '../framework/reconcile/start-reconciler.ts';
+import { remove } from '../framework/reconcile/writes.ts';
+import type { ControllerContext } from '../framework/types.ts';
 
 export const podCertificateCleanerName = 'podcertificaterequest-cleaner-controller';
 

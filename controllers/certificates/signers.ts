@@ -1,8 +1,8 @@
 // The built-in Kubernetes signers and the restrictions that each places on a CSR. See
 // https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers
-import { membersGroup } from '../../apiserver/apimachinery/user-info.js';
-import { kubeletClientSigner } from '../../apiserver/kinds/validation/signer-name.js';
-import type { CertificateRequest, SanType } from '../../apiserver/pki/csr.js';
+import { membersGroup } from '../../apiserver/apimachinery/user-info.ts';
+import { kubeletClientSigner } from '../../apiserver/kinds/validation/signer-name.ts';
+import type { CertificateRequest, SanType } from '../../apiserver/pki/csr.ts';
 
 /** Returns an error message, or undefined if the signer accepts the request. */
 type SignerValidator = (

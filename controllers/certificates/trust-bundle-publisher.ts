@@ -2,15 +2,15 @@
 // the signer name kubernetes.io/kube-apiserver-serving. The bundle's name is a hash of its content,
 // so a new CA gets a new bundle, and the signer's other bundles are deleted after it exists.
 import { createHash } from 'node:crypto';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
-import { bundleNamePrefix } from '../../apiserver/kinds/certificates/cluster-trust-bundle.js';
-import { parseCertificate } from '../../apiserver/kinds/validation/certificate-data.js';
-import { controllerClient, ignoreNotFoundOrConflict, objectRef } from '../framework/client.js';
-import { stopOnAbort } from '../framework/leader-election.js';
-import { listerFor, resourceFor } from '../framework/listed-kinds.js';
-import type { ControllerContext } from '../framework/types.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { pemBlocks } from '../../apiserver/apimachinery/pem.ts';
+import { bundleNamePrefix } from '../../apiserver/kinds/certificates/cluster-trust-bundle.ts';
+import { parseCertificate } from '../../apiserver/kinds/validation/certificate-data.ts';
+import { controllerClient, ignoreNotFoundOrConflict, objectRef } from '../framework/client.ts';
+import { stopOnAbort } from '../framework/leader-election.ts';
+import { listerFor, resourceFor } from '../framework/listed-kinds.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
 
 const account = 'kube-apiserver-serving-clustertrustbundle-publisher';
 export const trustBundlePublisherName = `${account}-controller`;

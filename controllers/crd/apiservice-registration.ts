@@ -2,28 +2,28 @@
 // crd-autoregister controller. APIServices created by clients are left alone. Each write is
 // conditional on the CRDs that it was based on, because a cluster reset can restore them at any
 // time.
-import { notFound } from '../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
+import { notFound } from '../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
 import {
   customApiService,
   autoManagedLabel,
   type GroupVersion,
-} from '../../apiserver/kinds/apiregistration/local-api-services.js';
-import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { parseCrd } from '../../apiserver/crd/crd.js';
+} from '../../apiserver/kinds/apiregistration/local-api-services.ts';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { parseCrd } from '../../apiserver/crd/crd.ts';
 import {
   requireUnchanged,
   type WritePrecondition,
   type KeyCondition,
-} from '../../apiserver/storage/preconditions.js';
-import type { ControllerContext } from '../framework/types.js';
-import { loopbackClient, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
-import type { ControllerApi } from '../framework/controller-api.js';
-import { listerFor } from '../framework/listed-kinds.js';
+} from '../../apiserver/storage/preconditions.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { loopbackClient, ignoreNotFoundOrConflict } from '../framework/client.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { noNewerCrds, type ObservedCrds } from './observed-crds.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
+import { listerFor } from '../framework/listed-kinds.ts';
 
 interface CrdEntry {
   readonly revision: number;

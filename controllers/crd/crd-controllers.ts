@@ -1,12 +1,12 @@
 // Starts the CRD controllers for naming and establishing, finalizing, and APIService registration,
 // all fed by one informer. They run only on the leader; every server serves CRDs itself.
-import { CrdApiServiceRegistrar } from './apiservice-registration.js';
-import { CrdFinalizer } from './finalizer.js';
-import type { ControllerContext } from '../framework/types.js';
-import { CrdEstablisher } from './establishing.js';
-import type { ObservedCrds } from './observed-crds.js';
-import { resourceFor } from '../framework/listed-kinds.js';
-import { UnknownStateError, unreadableReason } from '../framework/lookup.js';
+import { CrdApiServiceRegistrar } from './apiservice-registration.ts';
+import { CrdFinalizer } from './finalizer.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { CrdEstablisher } from './establishing.ts';
+import type { ObservedCrds } from './observed-crds.ts';
+import { resourceFor } from '../framework/listed-kinds.ts';
+import { UnknownStateError, unreadableReason } from '../framework/lookup.ts';
 
 /** Resolves once every existing CRD has been delivered to the controllers. */
 export async function startCrdControllers(context: ControllerContext): Promise<void> {

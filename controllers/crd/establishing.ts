@@ -1,41 +1,41 @@
 // Accepts the names of each CRD and marks it Established once all are accepted. The CRDs of a group
 // are reconciled sequentially, so each sees the names accepted before it. Runs only on the leader.
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
 import {
   isEquivalentCondition,
   removeCondition,
   setCondition,
-} from '../../apiserver/crd/conditions.js';
+} from '../../apiserver/crd/conditions.ts';
 import {
   establishedCondition,
   mayBeNonStructural,
   nonStructuralSchemaType,
   nonStructuralSchemaCondition,
-} from '../../apiserver/crd/crd-conditions.js';
-import { approvalAnnotation, isProtectedGroup } from '../../apiserver/crd/crd-strategy.js';
+} from '../../apiserver/crd/crd-conditions.ts';
+import { approvalAnnotation, isProtectedGroup } from '../../apiserver/crd/crd-strategy.ts';
 import {
   findCrdCondition,
   isConditionTrue,
   parseCrd,
   type ParsedCrd,
   type CrdNames,
-} from '../../apiserver/crd/crd.js';
-import { getOrCreateObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { WritePrecondition } from '../../apiserver/storage/preconditions.js';
-import { crdNamesToJson, computeAcceptedNames } from './naming.js';
-import type { ControllerContext } from '../framework/types.js';
+} from '../../apiserver/crd/crd.ts';
+import { getOrCreateObject, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { WritePrecondition } from '../../apiserver/storage/preconditions.ts';
+import { crdNamesToJson, computeAcceptedNames } from './naming.ts';
+import type { ControllerContext } from '../framework/types.ts';
 import {
   whileUnchanged,
   loopbackClient,
   objectRef,
   ignoreNotFoundOrConflict,
-} from '../framework/client.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
-import type { ControllerApi } from '../framework/controller-api.js';
+} from '../framework/client.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { noNewerCrds, type ObservedCrds } from './observed-crds.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
 
 interface KnownCrd {
   readonly group: string;

@@ -1,14 +1,14 @@
 // Finalizes a terminating CRD: deletes its custom resources, waits for their finalizers, then
 // removes the CRD's own finalizer. Equivalent to the CRD finalizer of apiextensions-apiserver.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { setCondition, type Condition } from '../../apiserver/crd/conditions.js';
-import { cleanupFinalizer } from '../../apiserver/crd/crd-strategy.js';
-import { isConditionTrue } from '../../apiserver/crd/crd.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { delayNextPass, bulkDelete, throwFirstDeletionError } from '../framework/bulk-delete.js';
-import type { ControllerContext } from '../framework/types.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import { setCondition, type Condition } from '../../apiserver/crd/conditions.ts';
+import { cleanupFinalizer } from '../../apiserver/crd/crd-strategy.ts';
+import { isConditionTrue } from '../../apiserver/crd/crd.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { delayNextPass, bulkDelete, throwFirstDeletionError } from '../framework/bulk-delete.ts';
+import type { ControllerContext } from '../framework/types.ts';
 import {
   updateIfUnchanged,
   whileUnchanged,
@@ -16,9 +16,9 @@ import {
   objectRef,
   ignoreNotFoundOrConflict,
   type ObjectRef,
-} from '../framework/client.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { anyVersion, type ControllerApi } from '../framework/controller-api.js';
+} from '../framework/client.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { anyVersion, type ControllerApi } from '../framework/controller-api.ts';
 
 export class CrdFinalizer {
   readonly #api: ControllerApi;

@@ -1,10 +1,10 @@
 // Decides which of a CRD's requested names are accepted: those that no other CRD in its group uses.
 // A name that was accepted earlier stays accepted. Equivalent to the naming condition controller of
 // apiextensions-apiserver.
-import { quote } from '../../apiserver/apimachinery/api-error.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { Condition } from '../../apiserver/crd/conditions.js';
-import type { CrdNames } from '../../apiserver/crd/crd.js';
+import { quote } from '../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Condition } from '../../apiserver/crd/conditions.ts';
+import type { CrdNames } from '../../apiserver/crd/crd.ts';
 
 export interface NamingResult {
   readonly accepted: CrdNames;

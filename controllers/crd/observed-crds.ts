@@ -1,7 +1,7 @@
 // The CRD state that the controllers have observed, on which their writes are conditional.
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { RangeCondition } from '../../apiserver/storage/preconditions.js';
-import type { ControllerApi } from '../framework/controller-api.js';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { RangeCondition } from '../../apiserver/storage/preconditions.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
 
 export interface ObservedCrds {
   readonly resource: Resource;

@@ -1,14 +1,14 @@
 // Finds the Pods behind a Service, for the Endpoints and EndpointSlice controllers.
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { selectorOf, type ClusterView } from '../framework/reconcile/object-cache.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import { selectorOf, type ClusterView } from '../framework/reconcile/object-cache.ts';
 import {
   isPodFinished,
   isPodReady,
   isTerminating,
   type Objects,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
-import { watch } from '../framework/reconcile/reconciler.js';
+} from '../../apiserver/kinds/objects.ts';
+import { watch } from '../framework/reconcile/reconciler.ts';
 
 export type Service = Objects['Service'];
 

@@ -1,13 +1,13 @@
 // The EndpointSlice controller. An endpoint stays in its slice, so one change rewrites one slice.
-import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
-import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { ClusterView, Index } from '../framework/reconcile/object-cache.js';
+import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import type { ClusterView, Index } from '../framework/reconcile/object-cache.ts';
 import {
   controllerReference,
   isPodReady,
   isTerminating,
   type Objects,
-} from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/kinds/objects.ts';
 import {
   reconcilerFor,
   warningEvent,
@@ -15,8 +15,8 @@ import {
   watchChanges,
   type ReconcileContext,
   type Result,
-} from '../framework/reconcile/reconciler.js';
-import { create, remove, update, type Write } from '../framework/reconcile/writes.js';
+} from '../framework/reconcile/reconciler.ts';
+import { create, remove, update, type Write } from '../framework/reconcile/writes.ts';
 import {
   groupBackends,
   hasSelector,
@@ -28,7 +28,7 @@ import {
   type Backend,
   type BackendGroup,
   type Service,
-} from './backends.js';
+} from './backends.ts';
 
 type Slice = Objects['EndpointSlice'];
 type Endpoint = Slice['endpoints'][number];

@@ -1,8 +1,8 @@
 // The Endpoints controller. It lists the Pods of each Service that has a selector.
-import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { ClusterView } from '../framework/reconcile/object-cache.js';
-import { isTerminating } from '../../apiserver/kinds/objects.js';
+import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import type { ClusterView } from '../framework/reconcile/object-cache.ts';
+import { isTerminating } from '../../apiserver/kinds/objects.ts';
 import {
   reconcilerFor,
   warningEvent,
@@ -10,8 +10,8 @@ import {
   type ReconcileContext,
   type Reconciler,
   type Result,
-} from '../framework/reconcile/reconciler.js';
-import { create, remove, update } from '../framework/reconcile/writes.js';
+} from '../framework/reconcile/reconciler.ts';
+import { create, remove, update } from '../framework/reconcile/writes.ts';
 import {
   groupBackends,
   hasSelector,
@@ -23,7 +23,7 @@ import {
   type Backend,
   type BackendGroup,
   type Service,
-} from './backends.js';
+} from './backends.ts';
 
 const identity = 'endpoint-controller';
 const managedByLabel = 'endpoints.kubernetes.io/managed-by';

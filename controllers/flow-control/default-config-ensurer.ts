@@ -7,19 +7,19 @@ import {
   bootstrapFlowControlObjects,
   mandatoryNames,
   expectedBootstrapSpec,
-} from '../../apiserver/kinds/flowcontrol/bootstrap-config.js';
-import { getObject, getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { sleep } from '../../runtime/time/clock.js';
-import type { ControllerContext } from '../framework/types.js';
-import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import type { ControllerApi } from '../framework/controller-api.js';
-import { resourceFor } from '../framework/listed-kinds.js';
+} from '../../apiserver/kinds/flowcontrol/bootstrap-config.ts';
+import { getObject, getStringMap } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import { sleep } from '../../runtime/time/clock.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
+import { resourceFor } from '../framework/listed-kinds.ts';
 
 const manager = 'api-priority-and-fairness-config-producer-v1';
 const intervalMs = 60_000;

@@ -1,9 +1,9 @@
 // Starts the API Priority and Fairness (APF) controllers. They start after a short delay to keep
 // them out of server startup, when bootstrap has just written the default configuration.
-import { sleep } from '../../runtime/time/clock.js';
-import type { ControllerContext } from '../framework/types.js';
-import { runFlowSchemaStatus } from './schema-status.js';
-import { ensureDefaultFlowControl } from './default-config-ensurer.js';
+import { sleep } from '../../runtime/time/clock.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { runFlowSchemaStatus } from './schema-status.ts';
+import { ensureDefaultFlowControl } from './default-config-ensurer.ts';
 
 const startDelayMs = 500;
 

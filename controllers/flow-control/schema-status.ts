@@ -1,12 +1,12 @@
 // Maintains the Dangling condition of each FlowSchema. A FlowSchema whose
 // PriorityLevelConfiguration does not exist matches no requests.
-import { setCondition } from '../../apiserver/crd/conditions.js';
-import { danglingCondition } from '../../apiserver/kinds/flowcontrol/bootstrap-config.js';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { loopbackIdentity } from '../framework/client.js';
-import { startReconciler } from '../framework/reconcile/start-reconciler.js';
-import { updateCopy } from '../framework/reconcile/writes.js';
-import type { ControllerContext } from '../framework/types.js';
+import { setCondition } from '../../apiserver/crd/conditions.ts';
+import { danglingCondition } from '../../apiserver/kinds/flowcontrol/bootstrap-config.ts';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { loopbackIdentity } from '../framework/client.ts';
+import { startReconciler } from '../framework/reconcile/start-reconciler.ts';
+import { updateCopy } from '../framework/reconcile/writes.ts';
+import type { ControllerContext } from '../framework/types.ts';
 
 export const runFlowSchemaStatus = (context: ControllerContext): Promise<void> =>
   startReconciler(context, {

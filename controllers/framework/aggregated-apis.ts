@@ -1,7 +1,7 @@
 // The view that controllers have of the resources of extension API servers.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
 
 export interface AggregatedResource {
   readonly isAggregated: true;

@@ -7,25 +7,25 @@ import {
   StaleObjectError,
   WebhookDenialError,
   type QualifiedResource,
-} from '../../apiserver/apimachinery/api-error.js';
+} from '../../apiserver/apimachinery/api-error.ts';
 import type {
   DeleteOptions,
   LocalClient,
-} from '../../apiserver/apimachinery/local-client-types.js';
-import { keyFor } from '../../apiserver/apimachinery/object-key.js';
-import { isPolicyFinalizer } from '../../apiserver/apimachinery/policy-finalizers.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import { mapStoreErrors } from '../../apiserver/storage/store-errors.js';
-import { decodeKey, encodeKey } from '../../apiserver/storage/keys.js';
-import { sleep } from '../../runtime/time/clock.js';
-import { prefixEnd, StoreError } from '../../store/index.js';
-import type { ControllerContext } from './types.js';
-import { objectRef, versionForWrites, type ObjectRef } from './client.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import type { ControllerApi } from './controller-api.js';
-import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
+import { keyFor } from '../../apiserver/apimachinery/object-key.ts';
+import { isPolicyFinalizer } from '../../apiserver/apimachinery/policy-finalizers.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import { mapStoreErrors } from '../../apiserver/storage/store-errors.ts';
+import { decodeKey, encodeKey } from '../../apiserver/storage/keys.ts';
+import { sleep } from '../../runtime/time/clock.ts';
+import { prefixEnd, StoreError } from '../../store/index.ts';
+import type { ControllerContext } from './types.ts';
+import { objectRef, versionForWrites, type ObjectRef } from './client.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import type { ControllerApi } from './controller-api.ts';
+import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.ts';
 
 export interface RemainingObject {
   readonly resource: QualifiedResource;

@@ -4,29 +4,29 @@ import {
   ApiError,
   StaleObjectError,
   WebhookDenialError,
-} from '../../apiserver/apimachinery/api-error.js';
+} from '../../apiserver/apimachinery/api-error.ts';
 import {
   apiVersionOf,
   parseApiVersion,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 import type {
   ChangeOptions,
   LocalClient,
-} from '../../apiserver/apimachinery/local-client-types.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
 import {
   apiServer,
   authenticatedGroup,
   type UserInfo,
-} from '../../apiserver/apimachinery/user-info.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
+} from '../../apiserver/apimachinery/user-info.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
 import {
   requireUnchanged,
   type Condition,
   type WritePrecondition,
-} from '../../apiserver/storage/preconditions.js';
-import type { ClientOptions, ControllerApi } from './controller-api.js';
-import type { Identity } from './reconcile/reconciler.js';
+} from '../../apiserver/storage/preconditions.ts';
+import type { ClientOptions, ControllerApi } from './controller-api.ts';
+import type { Identity } from './reconcile/reconciler.ts';
 
 /**
  * Returns a client for a kube-controller-manager controller. It authenticates as the ServiceAccount

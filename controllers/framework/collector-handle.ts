@@ -1,5 +1,5 @@
 // Connects the CRD finalizer to the garbage collector, which starts later in each leadership term.
-import { stopOnAbort } from './leader-election.js';
+import { stopOnAbort } from './leader-election.ts';
 
 type Collect = (ownerKind: string) => Promise<void>;
 

@@ -1,29 +1,29 @@
 // The interface between the API server and its controllers and simulated nodes: clients to write,
 // and listers to read. server/create-controller-api.ts implements it.
-import type { KeyValueStore, Tracer } from '../../store/index.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import type { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import type { Authorizer } from '../../apiserver/auth/authorization/authorizer.js';
+import type { KeyValueStore, Tracer } from '../../store/index.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import type { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import type { Authorizer } from '../../apiserver/auth/authorization/authorizer.ts';
 import type {
   ServerAddress,
   ServerEndpoint,
-} from '../../apiserver/bootstrap/kubernetes-service.js';
-import type { ServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.js';
-import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { TypeRegistry } from '../../apiserver/schema/type-registry.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { ReadVersion } from '../../apiserver/storage/cache/read-version.js';
-import type { Fence } from '../../apiserver/storage/fence.js';
-import type { Informer, InformerHandlers } from '../../apiserver/storage/informer.js';
-import type { KeyLayout } from '../../apiserver/storage/keys.js';
-import type { WritePrecondition } from '../../apiserver/storage/preconditions.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.js';
-import type { Release } from '../../apiserver/releases/release.js';
-import type { Lookup } from './lookup.js';
+} from '../../apiserver/bootstrap/kubernetes-service.ts';
+import type { ServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.ts';
+import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { TypeRegistry } from '../../apiserver/schema/type-registry.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { ReadVersion } from '../../apiserver/storage/cache/read-version.ts';
+import type { Fence } from '../../apiserver/storage/fence.ts';
+import type { Informer, InformerHandlers } from '../../apiserver/storage/informer.ts';
+import type { KeyLayout } from '../../apiserver/storage/keys.ts';
+import type { WritePrecondition } from '../../apiserver/storage/preconditions.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.ts';
+import type { Release } from '../../apiserver/releases/release.ts';
+import type { Lookup } from './lookup.ts';
 
 export interface ControllerApi {
   readonly clock: Clock;

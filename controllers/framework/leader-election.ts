@@ -8,9 +8,9 @@ import {
   type KeyValueStore,
   type MemberApi,
   type Txn,
-} from '../../store/index.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import type { Fence } from '../../apiserver/storage/fence.js';
+} from '../../store/index.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import type { Fence } from '../../apiserver/storage/fence.ts';
 
 export interface Leadership {
   readonly isLeader: boolean;

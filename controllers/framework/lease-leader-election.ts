@@ -2,11 +2,11 @@
 // to a lease and renews it. If renewal fails, it steps down well before the lease can expire, so
 // that it rarely overlaps with its successor. Its writes require that it still holds the key.
 import assert from 'node:assert/strict';
-import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { StoreError, type KeyValueStore, type Revision } from '../../store/index.js';
-import type { Fence } from '../../apiserver/storage/fence.js';
-import { isTimeout, type Leadership } from './leader-election.js';
+import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { StoreError, type KeyValueStore, type Revision } from '../../store/index.ts';
+import type { Fence } from '../../apiserver/storage/fence.ts';
+import { isTimeout, type Leadership } from './leader-election.ts';
 
 export interface LeaseOptions {
   readonly store: KeyValueStore;

@@ -1,7 +1,7 @@
 // The built-in kinds that controllers look up by name. To use another kind, add it to the table.
 import assert from 'node:assert/strict';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { ControllerApi, Lister } from './controller-api.js';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { ControllerApi, Lister } from './controller-api.ts';
 
 /** The API group of each kind. All are read in version v1. */
 const groups = {

@@ -1,6 +1,6 @@
 // A controller may delete or release something only on proof that something else is absent. An
 // object that it merely cannot see is unknown, and the controller waits. See ../README.md.
-import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.ts';
 
 export type Lookup<T> = { readonly state: 'present'; readonly value: T } | Absent | Unknown;
 

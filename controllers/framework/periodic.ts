@@ -1,6 +1,6 @@
 // Runs the controllers that scan on a schedule instead of reacting to changes.
-import { sleep } from '../../runtime/time/clock.js';
-import type { ControllerContext } from './types.js';
+import { sleep } from '../../runtime/time/clock.ts';
+import type { ControllerContext } from './types.ts';
 
 /** Runs `work` after each interval until the term ends. A failure is reported and not retried. */
 export function runPeriodically(

@@ -2,13 +2,13 @@
 import type {
   ServerAddress,
   ServerEndpoint,
-} from '../../apiserver/bootstrap/kubernetes-service.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { CsrSigner } from '../../apiserver/pki/pki.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { AggregatedApis } from './aggregated-apis.js';
-import type { ControllerApi } from './controller-api.js';
-import type { CollectorHandle } from './collector-handle.js';
+} from '../../apiserver/bootstrap/kubernetes-service.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { CsrSigner } from '../../apiserver/pki/pki.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { AggregatedApis } from './aggregated-apis.ts';
+import type { ControllerApi } from './controller-api.ts';
+import type { CollectorHandle } from './collector-handle.ts';
 
 export interface Controller {
   /** The name used in --controllers. */

@@ -1,11 +1,11 @@
 // Finds custom resources that are stored, but that no controller can see, because their CRD serves
 // no version or cannot be read.
-import type { QualifiedResource } from '../../apiserver/apimachinery/api-error.js';
-import { encodeKey } from '../../apiserver/storage/keys.js';
-import { mapStoreErrors } from '../../apiserver/storage/store-errors.js';
-import { prefixEnd } from '../../store/index.js';
-import type { ControllerApi } from './controller-api.js';
-import { listerFor } from './listed-kinds.js';
+import type { QualifiedResource } from '../../apiserver/apimachinery/api-error.ts';
+import { encodeKey } from '../../apiserver/storage/keys.ts';
+import { mapStoreErrors } from '../../apiserver/storage/store-errors.ts';
+import { prefixEnd } from '../../store/index.ts';
+import type { ControllerApi } from './controller-api.ts';
+import { listerFor } from './listed-kinds.ts';
 
 /**
  * Returns the unserved resources that have objects in the namespace, or anywhere if there is none.

@@ -1,8 +1,8 @@
 // Lists and watches the metadata of every aggregated resource that the garbage collector manages.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { sleep } from '../../runtime/time/clock.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { sleep } from '../../runtime/time/clock.ts';
 import {
   groupVersionOf,
   resourceKey,
@@ -10,12 +10,12 @@ import {
   type AggregatedApis,
   type AggregatedClient,
   type AggregatedResource,
-} from '../framework/aggregated-apis.js';
-import { stopOnAbort } from '../framework/leader-election.js';
-import type { ControllerContext } from '../framework/types.js';
-import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.js';
-import { resourceId, type AnyResource, type Item } from './item.js';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+} from '../framework/aggregated-apis.ts';
+import { stopOnAbort } from '../framework/leader-election.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { absent, unknown, type Absent, type Unknown } from '../framework/lookup.ts';
+import { resourceId, type AnyResource, type Item } from './item.ts';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
 
 export interface AggregatedInformersDeps extends Pick<ControllerContext, 'clock' | 'signal'> {
   readonly apis: AggregatedApis;

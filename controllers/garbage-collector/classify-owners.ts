@@ -1,8 +1,8 @@
 // Classifies an object's owner references. One live owner keeps the object. An unknown owner counts
 // as live, and an owner in foreground deletion does not.
-import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-import { present, type Lookup } from '../framework/lookup.js';
-import { isInForegroundDeletion } from './owner-references.js';
+import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.ts';
+import { present, type Lookup } from '../framework/lookup.ts';
+import { isInForegroundDeletion } from './owner-references.ts';
 
 export interface OwnerClassification {
   readonly hasLiveOwner: boolean;

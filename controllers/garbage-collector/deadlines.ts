@@ -1,6 +1,6 @@
 // Measures how long each terminating owner has waited, and queues it again at the deadline.
-import { stopOnAbort } from '../framework/leader-election.js';
-import type { ControllerContext } from '../framework/types.js';
+import { stopOnAbort } from '../framework/leader-election.ts';
+import type { ControllerContext } from '../framework/types.ts';
 
 interface Deadline {
   hasPassed: boolean;

@@ -1,13 +1,13 @@
 // Finds the owner of a reference that is invalid because the owner is in another namespace. The
 // result only explains a decision. See "Owners and dependents" in the Kubernetes documentation.
-import type { OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-import { keyFor } from '../../apiserver/apimachinery/object-key.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { anyVersion } from '../framework/controller-api.js';
-import { listerFor } from '../framework/listed-kinds.js';
-import type { ControllerContext } from '../framework/types.js';
-import { findOwnerResource, isAggregated, type Item } from './item.js';
-import { tryReadMetadata } from './owner-references.js';
+import type { OwnerReference } from '../../apiserver/apimachinery/kube-object.ts';
+import { keyFor } from '../../apiserver/apimachinery/object-key.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { anyVersion } from '../framework/controller-api.ts';
+import { listerFor } from '../framework/listed-kinds.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { findOwnerResource, isAggregated, type Item } from './item.ts';
+import { tryReadMetadata } from './owner-references.ts';
 
 const maxAbsentUids = 10_000;
 

@@ -1,24 +1,24 @@
 // The garbage collector deletes objects whose owners no longer exist. The graph builder tells it
 // which objects to look at. It re-reads an object and its owners for each decision, so a lost race
 // only causes a retry.
-import { copyString } from '../../apiserver/apimachinery/json/util.js';
-import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-import { defaultConcurrency, inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { stopOnAbort } from '../framework/leader-election.js';
-import { throwIfUnknown, unknown, UnknownStateError, type Lookup } from '../framework/lookup.js';
-import type { ControllerContext } from '../framework/types.js';
-import { unlistedReason } from './aggregated-informers.js';
-import { classifyOwners } from './classify-owners.js';
-import { foreignOwnerMessage, ForeignOwners } from './foreign-owners.js';
-import { GraphBuilder } from './graph-builder.js';
-import { InterruptedDeletions } from './interrupted-deletions.js';
-import { ItemClient } from './item-client.js';
-import { resolveOwner, type Item } from './item.js';
-import { OwnerFinalizers } from './owner-finalizers.js';
-import { propagationPolicyOf, removeOwnerReferences, unblockOwners } from './owner-references.js';
-import { createWarn, type Warn } from './warnings.js';
-import { StoreError } from '../../store/index.js';
+import { copyString } from '../../apiserver/apimachinery/json/util.ts';
+import type { KubeObject, OwnerReference } from '../../apiserver/apimachinery/kube-object.ts';
+import { defaultConcurrency, inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { stopOnAbort } from '../framework/leader-election.ts';
+import { throwIfUnknown, unknown, UnknownStateError, type Lookup } from '../framework/lookup.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { unlistedReason } from './aggregated-informers.ts';
+import { classifyOwners } from './classify-owners.ts';
+import { foreignOwnerMessage, ForeignOwners } from './foreign-owners.ts';
+import { GraphBuilder } from './graph-builder.ts';
+import { InterruptedDeletions } from './interrupted-deletions.ts';
+import { ItemClient } from './item-client.ts';
+import { resolveOwner, type Item } from './item.ts';
+import { OwnerFinalizers } from './owner-finalizers.ts';
+import { propagationPolicyOf, removeOwnerReferences, unblockOwners } from './owner-references.ts';
+import { createWarn, type Warn } from './warnings.ts';
+import { StoreError } from '../../store/index.ts';
 
 export const garbageCollectorName = 'garbage-collector';
 

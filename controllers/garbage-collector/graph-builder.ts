@@ -1,32 +1,32 @@
 // Keeps the owner graph current, reports the objects that need a decision, and tells whether the
 // graph may lack dependents. Its counterpart is kube-controller-manager's GraphBuilder.
-import type { ObjectMeta, OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { InformerEvent } from '../../apiserver/storage/informer.js';
-import { controllerUser } from '../framework/client.js';
+import type { ObjectMeta, OwnerReference } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { InformerEvent } from '../../apiserver/storage/informer.ts';
+import { controllerUser } from '../framework/client.ts';
 import {
   absent,
   throwIfUnknown,
   UnknownStateError,
   type Absent,
   type Unknown,
-} from '../framework/lookup.js';
-import type { ControllerContext } from '../framework/types.js';
-import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
-import { AggregatedInformers } from './aggregated-informers.js';
-import { collectorServiceAccount, type ItemClient } from './item-client.js';
-import { isAggregated, itemOf, resolveOwner, type AnyResource, type Item } from './item.js';
-import { LocalInformers } from './local-informers.js';
-import { OwnerGraph } from './owner-graph.js';
+} from '../framework/lookup.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { listUnservedResources, unservedReason } from '../framework/unserved-resources.ts';
+import { AggregatedInformers } from './aggregated-informers.ts';
+import { collectorServiceAccount, type ItemClient } from './item-client.ts';
+import { isAggregated, itemOf, resolveOwner, type AnyResource, type Item } from './item.ts';
+import { LocalInformers } from './local-informers.ts';
+import { OwnerGraph } from './owner-graph.ts';
 import {
   isInForegroundDeletion,
   mayHaveGcMetadata,
   propagationPolicyOf,
   tryReadMetadata,
-} from './owner-references.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
+} from './owner-references.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
 
 export interface GraphHandlers {
   readonly enqueue: (item: Item) => void;

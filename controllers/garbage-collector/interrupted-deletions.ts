@@ -1,12 +1,12 @@
 // The immediate deletion of a Pod takes two writes: the first sets its deletionTimestamp, and the
 // second removes it. This file removes a Pod whose server stopped between them.
-import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { awaitsRemoval } from '../framework/bulk-delete.js';
-import { stopOnAbort } from '../framework/leader-election.js';
-import type { ControllerContext } from '../framework/types.js';
-import type { ItemClient } from './item-client.js';
-import { resourceId, type Item } from './item.js';
+import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { awaitsRemoval } from '../framework/bulk-delete.ts';
+import { stopOnAbort } from '../framework/leader-election.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import type { ItemClient } from './item-client.ts';
+import { resourceId, type Item } from './item.ts';
 
 /** The time that a running server gets for its second write, so that webhooks see one deletion. */
 const secondWriteTimeoutMs = 5_000;

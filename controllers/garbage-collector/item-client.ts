@@ -1,20 +1,20 @@
 // Reads and writes objects for the garbage collector, in a version that is served at that moment. A
 // 404 proves that an object is absent only if that version is still served after the response.
 import assert from 'node:assert/strict';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import type {
   DeleteOptions,
   LocalClient,
-} from '../../apiserver/apimachinery/local-client-types.js';
-import { keyFor } from '../../apiserver/apimachinery/object-key.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+} from '../../apiserver/apimachinery/local-client-types.ts';
+import { keyFor } from '../../apiserver/apimachinery/object-key.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
 import {
   resourceKey,
   resourcesWithVerbs,
   type AggregatedClient,
-} from '../framework/aggregated-apis.js';
+} from '../framework/aggregated-apis.ts';
 import {
   controllerClient,
   controllerUser,
@@ -23,7 +23,7 @@ import {
   updateIfUnchanged,
   versionForWrites,
   type ObjectRef,
-} from '../framework/client.js';
+} from '../framework/client.ts';
 import {
   absent,
   present,
@@ -31,10 +31,10 @@ import {
   unreadableReason,
   UnknownStateError,
   type Lookup,
-} from '../framework/lookup.js';
-import type { ControllerContext } from '../framework/types.js';
-import { isAggregated, resourceId, type AnyResource, type Item } from './item.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
+} from '../framework/lookup.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { isAggregated, resourceId, type AnyResource, type Item } from './item.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
 
 export const collectorServiceAccount = 'generic-garbage-collector';
 

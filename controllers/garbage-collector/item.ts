@@ -1,10 +1,10 @@
 // An item identifies an owner or a dependent, whether this server or an extension API server stores
 // it.
-import { parseApiVersion, type OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-import { keyFor } from '../../apiserver/apimachinery/object-key.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { resourceKey, type AggregatedResource } from '../framework/aggregated-apis.js';
-import type { ControllerContext } from '../framework/types.js';
+import { parseApiVersion, type OwnerReference } from '../../apiserver/apimachinery/kube-object.ts';
+import { keyFor } from '../../apiserver/apimachinery/object-key.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { resourceKey, type AggregatedResource } from '../framework/aggregated-apis.ts';
+import type { ControllerContext } from '../framework/types.ts';
 
 export type AnyResource = Resource | AggregatedResource;
 

@@ -1,7 +1,7 @@
 // Watches every deletable resource that this server stores, including those that CRDs add.
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { Informer, InformerEvent } from '../../apiserver/storage/informer.js';
-import { stopOnAbort } from '../framework/leader-election.js';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { Informer, InformerEvent } from '../../apiserver/storage/informer.ts';
+import { stopOnAbort } from '../framework/leader-election.ts';
 import {
   absent,
   findKeyIn,
@@ -9,9 +9,9 @@ import {
   unreadableReason,
   type Absent,
   type Unknown,
-} from '../framework/lookup.js';
-import type { ControllerContext } from '../framework/types.js';
-import { resourceId, type AnyResource } from './item.js';
+} from '../framework/lookup.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { resourceId, type AnyResource } from './item.ts';
 
 export interface LocalInformersDeps extends Pick<ControllerContext, 'api' | 'signal'> {
   readonly onChange: (resource: Resource, change: InformerEvent) => void;

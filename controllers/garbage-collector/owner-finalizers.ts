@@ -1,22 +1,22 @@
 // Processes the finalizers of a terminating owner: `orphan`, which detaches its dependents, and
 // `foregroundDeletion`, which waits for those that block it. Either is removed only when the list of
 // dependents is complete, except that a foreground deletion stops waiting for an extension server.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { throwIfUnknown, UnknownStateError } from '../framework/lookup.js';
-import type { ControllerContext } from '../framework/types.js';
-import { unlistedReason } from './aggregated-informers.js';
-import { Deadlines } from './deadlines.js';
-import type { GraphBuilder } from './graph-builder.js';
-import type { ItemClient } from './item-client.js';
-import { resolveOwner, type Item } from './item.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { throwIfUnknown, UnknownStateError } from '../framework/lookup.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { unlistedReason } from './aggregated-informers.ts';
+import { Deadlines } from './deadlines.ts';
+import type { GraphBuilder } from './graph-builder.ts';
+import type { ItemClient } from './item-client.ts';
+import { resolveOwner, type Item } from './item.ts';
 import {
   isInForegroundDeletion,
   propagationPolicyOf,
   removeOwnerReferences,
-} from './owner-references.js';
-import type { Warn } from './warnings.js';
+} from './owner-references.ts';
+import type { Warn } from './warnings.ts';
 
 export interface OwnerFinalizersDeps {
   readonly context: ControllerContext;

@@ -1,8 +1,8 @@
 // The garbage collector's index from owners to dependents. It holds only objects that have
 // ownerReferences, and makes no decisions.
-import { copyString } from '../../apiserver/apimachinery/json/util.js';
-import type { OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
-import type { Item } from './item.js';
+import { copyString } from '../../apiserver/apimachinery/json/util.ts';
+import type { OwnerReference } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Item } from './item.ts';
 
 /** The part of an owner reference that the graph keeps. */
 interface Edge {

@@ -1,11 +1,11 @@
 // Helpers for ownerReferences and the garbage collector's finalizers.
-import { isSet } from '../../apiserver/apimachinery/field-accessors.js';
-import { createMemberReader } from '../../apiserver/apimachinery/json/member-reader.js';
-import type { KubeObject, ObjectMeta } from '../../apiserver/apimachinery/kube-object.js';
-import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.js';
-import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
+import { isSet } from '../../apiserver/apimachinery/field-accessors.ts';
+import { createMemberReader } from '../../apiserver/apimachinery/json/member-reader.ts';
+import type { KubeObject, ObjectMeta } from '../../apiserver/apimachinery/kube-object.ts';
+import { policyFinalizers } from '../../apiserver/apimachinery/policy-finalizers.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { DeleteOptions } from '../../apiserver/apimachinery/local-client-types.ts';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.ts';
 
 const readGcMembers = createMemberReader({
   metadata: { ownerReferences: {}, deletionTimestamp: 'value' },

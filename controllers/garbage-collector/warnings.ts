@@ -1,10 +1,10 @@
 // Records the garbage collector's Warning Events.
-import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { EventRecorder } from '../../client/controller/event-recorder.js';
-import { controllerClient } from '../framework/client.js';
-import type { ControllerContext } from '../framework/types.js';
-import { collectorServiceAccount } from './item-client.js';
-import type { Item } from './item.js';
+import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { EventRecorder } from '../../client/controller/event-recorder.ts';
+import { controllerClient } from '../framework/client.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { collectorServiceAccount } from './item-client.ts';
+import type { Item } from './item.ts';
 
 export type Warn = (item: Item, object: KubeObject, reason: string, message: string) => void;
 

@@ -1,14 +1,14 @@
 // Deletes a namespace's objects from extension API servers.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
 import {
   resourcesWithVerbs,
   type AggregatedApis,
   type AggregatedClient,
   type AggregatedResource,
-} from '../framework/aggregated-apis.js';
-import type { RemainingObject } from '../framework/bulk-delete.js';
-import { ignoreNotFoundOrConflict } from '../framework/client.js';
+} from '../framework/aggregated-apis.ts';
+import type { RemainingObject } from '../framework/bulk-delete.ts';
+import { ignoreNotFoundOrConflict } from '../framework/client.ts';
 
 /** Returns the objects that remain. It skips the group versions in `unavailable`. */
 export async function deleteAggregatedContent(

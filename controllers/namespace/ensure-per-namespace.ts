@@ -1,17 +1,17 @@
 // Starts a reconciler that maintains one object with a fixed name in every namespace. It reconciles
 // whenever a namespace or that object changes.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { InformerEvent } from '../../apiserver/storage/informer.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { InformerEvent } from '../../apiserver/storage/informer.ts';
 import {
   readListed,
   startReconciler,
   type Listed,
   type ListerReconciler,
-} from '../framework/reconcile/start-reconciler.js';
-import { create, type Write } from '../framework/reconcile/writes.js';
-import type { ControllerContext } from '../framework/types.js';
-import { anyVersion } from '../framework/controller-api.js';
+} from '../framework/reconcile/start-reconciler.ts';
+import { create, type Write } from '../framework/reconcile/writes.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { anyVersion } from '../framework/controller-api.ts';
 
 export interface PerNamespaceObject extends Pick<
   ListerReconciler,

@@ -1,39 +1,39 @@
 // Deletes the contents of a terminating namespace, Pods first (KEP-5080), and then removes its
 // `kubernetes` finalizer. It reconciles again whenever an object in that namespace changes.
-import { requireUnchanged, type WritePrecondition } from '../../apiserver/storage/preconditions.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import { sleep } from '../../runtime/time/clock.js';
-import { deleteAggregatedContent } from './aggregated-content.js';
-import { stopOnAbort } from '../framework/leader-election.js';
+import { requireUnchanged, type WritePrecondition } from '../../apiserver/storage/preconditions.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import { sleep } from '../../runtime/time/clock.ts';
+import { deleteAggregatedContent } from './aggregated-content.ts';
+import { stopOnAbort } from '../framework/leader-election.ts';
 import {
   deletionConditions,
   contentDeletionFailedReason,
   listNamespacedResources,
-} from './remaining-content.js';
+} from './remaining-content.ts';
 import {
   delayNextPass,
   bulkDelete,
   throwFirstDeletionError,
   type RemainingObject,
-} from '../framework/bulk-delete.js';
-import type { ControllerContext } from '../framework/types.js';
+} from '../framework/bulk-delete.ts';
+import type { ControllerContext } from '../framework/types.ts';
 import {
   updateIfUnchanged,
   controllerClient,
   controllerUser,
   objectRef,
-} from '../framework/client.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import type { ControllerApi } from '../framework/controller-api.js';
-import { resourceFor } from '../framework/listed-kinds.js';
-import { getStrings, getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
-import { serviceUnavailable, StaleObjectError } from '../../apiserver/apimachinery/api-error.js';
-import { isUnknownState } from '../framework/lookup.js';
-import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
+} from '../framework/client.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
+import { resourceFor } from '../framework/listed-kinds.ts';
+import { getStrings, getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.ts';
+import { serviceUnavailable, StaleObjectError } from '../../apiserver/apimachinery/api-error.ts';
+import { isUnknownState } from '../framework/lookup.ts';
+import { listUnservedResources, unservedReason } from '../framework/unserved-resources.ts';
 
 const finalizer = 'kubernetes';
 const user = 'namespace-controller';

@@ -1,11 +1,11 @@
 // Lists the namespaced resources, and summarizes a terminating namespace's remaining objects and
 // finalizers as status conditions.
-import type { QualifiedResource } from '../../apiserver/apimachinery/api-error.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { RemainingObject } from '../framework/bulk-delete.js';
-import type { ControllerApi } from '../framework/controller-api.js';
-import { listerFor } from '../framework/listed-kinds.js';
+import type { QualifiedResource } from '../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import type { RemainingObject } from '../framework/bulk-delete.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
+import { listerFor } from '../framework/listed-kinds.ts';
 
 /** Returns the deletable namespaced resources, with one version of each. */
 export async function listNamespacedResources(api: ControllerApi): Promise<Resource[]> {

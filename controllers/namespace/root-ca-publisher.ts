@@ -1,12 +1,12 @@
 // Publishes the `kube-root-ca.crt` ConfigMap in each namespace, with the CA bundle that Pods use to
 // verify the API server. Changes to its data are reverted. Equivalent to kube-controller-manager's
 // root CA certificate publisher.
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { controllerIdentity } from '../framework/client.js';
-import { update } from '../framework/reconcile/writes.js';
-import type { ControllerContext } from '../framework/types.js';
-import { ensurePerNamespace } from './ensure-per-namespace.js';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { controllerIdentity } from '../framework/client.ts';
+import { update } from '../framework/reconcile/writes.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { ensurePerNamespace } from './ensure-per-namespace.ts';
 
 const name = 'kube-root-ca.crt';
 const descriptionAnnotation = 'kubernetes.io/description';

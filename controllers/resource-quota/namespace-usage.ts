@@ -1,21 +1,21 @@
 // Computes a namespace's usage of a ResourceQuota from the watch caches, yielding periodically.
-import { addQuantities } from '../../apiserver/apimachinery/quantity.js';
+import { addQuantities } from '../../apiserver/apimachinery/quantity.ts';
 import {
   getQuotaEvaluator,
   countQuantity,
   type UsageList,
   type QuotaEvaluator,
-} from '../../apiserver/admission/plugins/resource-quota/evaluators.js';
-import { gracePeriodEndMs } from '../../apiserver/admission/plugins/resource-quota/pod-usage.js';
-import { ObjectUsage, type Quota } from '../../apiserver/admission/plugins/resource-quota/quota.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import { listNamespacedResources } from '../namespace/remaining-content.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { resourceKey } from '../framework/aggregated-apis.js';
-import { anyVersion } from '../framework/controller-api.js';
-import type { ControllerContext } from '../framework/types.js';
-import { isUnknownState, UnknownStateError } from '../framework/lookup.js';
-import { listUnservedResources, unservedReason } from '../framework/unserved-resources.js';
+} from '../../apiserver/admission/plugins/resource-quota/evaluators.ts';
+import { gracePeriodEndMs } from '../../apiserver/admission/plugins/resource-quota/pod-usage.ts';
+import { ObjectUsage, type Quota } from '../../apiserver/admission/plugins/resource-quota/quota.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import { listNamespacedResources } from '../namespace/remaining-content.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { resourceKey } from '../framework/aggregated-apis.ts';
+import { anyVersion } from '../framework/controller-api.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { isUnknownState, UnknownStateError } from '../framework/lookup.ts';
+import { listUnservedResources, unservedReason } from '../framework/unserved-resources.ts';
 
 interface Usage {
   /** The usage of every countable resource that the quota limits. */

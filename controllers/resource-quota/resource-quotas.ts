@@ -2,25 +2,25 @@
 // admission updates the usage with each write. A delayed recount after changes corrects what
 // admission cannot see: direct writes to the store, and Pods that stop counting because they are
 // stuck terminating.
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { formatQuantity } from '../../apiserver/apimachinery/quantity.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import type { UsageList } from '../../apiserver/admission/plugins/resource-quota/evaluators.js';
-import { getQuota, type Quota } from '../../apiserver/admission/plugins/resource-quota/quota.js';
-import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { ControllerContext } from '../framework/types.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { formatQuantity } from '../../apiserver/apimachinery/quantity.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { UsageList } from '../../apiserver/admission/plugins/resource-quota/evaluators.ts';
+import { getQuota, type Quota } from '../../apiserver/admission/plugins/resource-quota/quota.ts';
+import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { ControllerContext } from '../framework/types.ts';
 import {
   controllerClient,
   loopbackClient,
   objectRef,
   ignoreNotFoundOrConflict,
-} from '../framework/client.js';
-import { stopOnAbort } from '../framework/leader-election.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { computeNamespaceUsage, isCounted } from './namespace-usage.js';
-import type { ControllerApi } from '../framework/controller-api.js';
-import { resourceFor } from '../framework/listed-kinds.js';
+} from '../framework/client.ts';
+import { stopOnAbort } from '../framework/leader-election.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { computeNamespaceUsage, isCounted } from './namespace-usage.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
+import { resourceFor } from '../framework/listed-kinds.ts';
 
 export const quotaControllerName = 'resourcequota-controller';
 

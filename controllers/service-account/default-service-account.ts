@@ -1,9 +1,9 @@
 // Creates the `default` ServiceAccount in each namespace. Pods use it unless they name another.
 // Equivalent to kube-controller-manager's serviceaccount-controller.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { controllerIdentity } from '../framework/client.js';
-import type { ControllerContext } from '../framework/types.js';
-import { ensurePerNamespace } from '../namespace/ensure-per-namespace.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { controllerIdentity } from '../framework/client.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { ensurePerNamespace } from '../namespace/ensure-per-namespace.ts';
 
 const name = 'default';
 

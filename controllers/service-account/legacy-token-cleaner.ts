@@ -1,16 +1,16 @@
 // Invalidates auto-generated ServiceAccount token Secrets, from before Kubernetes 1.24, that have
 // been unused for a year, and deletes them a year later. Manually created Secrets are kept.
 // Equivalent to kube-controller-manager's legacy token cleaner.
-import { dayMs } from '../../runtime/time/time-units.js';
-import { parseTime } from '../../apiserver/apimachinery/time.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { ControllerContext } from '../framework/types.js';
-import { controllerClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { anyVersion, type ControllerApi } from '../framework/controller-api.js';
-import { listerFor, resourceFor } from '../framework/listed-kinds.js';
-import { runPeriodically } from '../framework/periodic.js';
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { dayMs } from '../../runtime/time/time-units.ts';
+import { parseTime } from '../../apiserver/apimachinery/time.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { controllerClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.ts';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { anyVersion, type ControllerApi } from '../framework/controller-api.ts';
+import { listerFor, resourceFor } from '../framework/listed-kinds.ts';
+import { runPeriodically } from '../framework/periodic.ts';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
 
 export const legacyTokenCleanerName = 'legacy-serviceaccount-token-cleaner-controller';
 

@@ -2,18 +2,18 @@
 // ServiceAccount, and deletes them when the ServiceAccount is deleted. It also removes a deleted one
 // from the ServiceAccount's `secrets`. Equivalent to kube-controller-manager's
 // serviceaccount-token-controller.
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { equalJson } from '../../apiserver/apimachinery/json/json.js';
-import { authenticatedGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.js';
-import type { BoundObjectRef } from '../../apiserver/auth/authentication/service-account/claims.js';
-import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { listerFor } from '../framework/listed-kinds.js';
-import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.js';
-import { remove, update } from '../framework/reconcile/writes.js';
-import type { ControllerContext } from '../framework/types.js';
-import { identityFor } from '../framework/client.js';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
+import { authenticatedGroup, type UserInfo } from '../../apiserver/apimachinery/user-info.ts';
+import type { BoundObjectRef } from '../../apiserver/auth/authentication/service-account/claims.ts';
+import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { listerFor } from '../framework/listed-kinds.ts';
+import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.ts';
+import { remove, update } from '../framework/reconcile/writes.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { identityFor } from '../framework/client.ts';
 
 export const tokenControllerName = 'serviceaccount-token-controller';
 const tokenType = 'kubernetes.io/service-account-token';

@@ -1,6 +1,6 @@
 // Conditions of a StorageVersionMigration and of the CRD that it migrates.
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
 
 export interface MetaCondition {
   readonly type: string;

@@ -1,19 +1,19 @@
 // Records a migration in the status of the migrated CRD. On success, `status.storedVersions` is
 // reduced to the storage version, which allows older versions to be removed from the CRD.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { findCrdCondition } from '../../apiserver/crd/crd.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import { findCrdCondition } from '../../apiserver/crd/crd.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
 import {
   getObjects,
   getBool,
   getInt,
   getString,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import type { ControllerContext } from '../framework/types.js';
-import { loopbackClient, ignoreNotFoundOrConflict } from '../framework/client.js';
-import type { MetaCondition } from './conditions.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { loopbackClient, ignoreNotFoundOrConflict } from '../framework/client.ts';
+import type { MetaCondition } from './conditions.ts';
 
 const managerName = 'migration-runner-controller';
 const type = 'StorageMigrating';

@@ -1,18 +1,18 @@
 // Migrates a resource by sending an empty server-side apply to each object older than the
 // migration. The API server then rewrites any object that is not in the current storage version.
 // Rewritten objects get a newer resourceVersion, so an interrupted migration resumes with the rest.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { keyFor } from '../../apiserver/apimachinery/object-key.js';
-import { parseTime } from '../../apiserver/apimachinery/time.js';
-import type { Resource, Verb } from '../../apiserver/kinds/resource.js';
-import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import type { ControllerContext } from '../framework/types.js';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import type { ControllerApi } from '../framework/controller-api.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { keyFor } from '../../apiserver/apimachinery/object-key.ts';
+import { parseTime } from '../../apiserver/apimachinery/time.ts';
+import type { Resource, Verb } from '../../apiserver/kinds/resource.ts';
+import { getObject, getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import type { ControllerApi } from '../framework/controller-api.ts';
 
 /** A permanent error, which marks the migration as failed. */
 export class MigrationFailure extends Error {}

@@ -1,21 +1,21 @@
 // Runs StorageVersionMigrations, which rewrite all objects of a resource in its current storage
 // version. Migrations of one resource run one at a time, oldest first. Progress is kept in the
 // status, so a new leader resumes it. Reasons and messages match kube-controller-manager.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { migratedResource } from '../../apiserver/kinds/storagemigration/storage-version-migration.js';
-import { isConditionTrue } from '../../apiserver/kinds/validation/status.js';
-import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
-import type { InformerEvent } from '../../apiserver/storage/informer.js';
-import type { ControllerContext } from '../framework/types.js';
-import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { WorkQueue } from '../../runtime/concurrency/work-queue.js';
-import { conditionsWith, type MetaCondition } from './conditions.js';
-import { markCrdMigrating, markCrdMigrated } from './crd-status.js';
-import { MigrationFailure, migrateObjects, startingVersion } from './migrate-objects.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import type { Resource } from '../../apiserver/kinds/resource.ts';
+import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { migratedResource } from '../../apiserver/kinds/storagemigration/storage-version-migration.ts';
+import { isConditionTrue } from '../../apiserver/kinds/validation/status.ts';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.ts';
+import type { InformerEvent } from '../../apiserver/storage/informer.ts';
+import type { ControllerContext } from '../framework/types.ts';
+import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.ts';
+import { WorkQueue } from '../../runtime/concurrency/work-queue.ts';
+import { conditionsWith, type MetaCondition } from './conditions.ts';
+import { markCrdMigrating, markCrdMigrated } from './crd-status.ts';
+import { MigrationFailure, migrateObjects, startingVersion } from './migrate-objects.ts';
 
 export const storageVersionMigratorName = 'storage-version-migrator-controller';
 

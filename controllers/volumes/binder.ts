@@ -1,12 +1,12 @@
 // The PersistentVolume binder. It writes a volume's `claimRef` before the claim's `volumeName`, so
 // the volume's resourceVersion decides between claims that compete for it.
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
 import {
   defaultStorageClassAnnotations,
   findDefaultClass,
-} from '../../apiserver/kinds/default-class.js';
-import type { ClusterView, Index } from '../framework/reconcile/object-cache.js';
-import { isTerminating } from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/kinds/default-class.ts';
+import type { ClusterView, Index } from '../framework/reconcile/object-cache.ts';
+import { isTerminating } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -14,8 +14,8 @@ import {
   watch,
   type ReconcileContext,
   type Result,
-} from '../framework/reconcile/reconciler.js';
-import { update, updateStatus } from '../framework/reconcile/writes.js';
+} from '../framework/reconcile/reconciler.ts';
+import { update, updateStatus } from '../framework/reconcile/writes.ts';
 import {
   annotate,
   boundByControllerAnnotation,
@@ -34,7 +34,7 @@ import {
   selectedNodeAnnotation,
   type Claim,
   type Volume,
-} from './matching.js';
+} from './matching.ts';
 
 const binder = { identity: 'persistent-volume-binder', component: 'persistentvolume-controller' };
 const bindCompletedAnnotation = 'pv.kubernetes.io/bind-completed';

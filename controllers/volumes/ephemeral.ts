@@ -1,14 +1,14 @@
 // Creates the PersistentVolumeClaims of a Pod's generic ephemeral volumes.
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
 import {
   controllerOf,
   controllerReference,
   isTerminating,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
-import { reconcilerFor, warningEvent } from '../framework/reconcile/reconciler.js';
-import { create } from '../framework/reconcile/writes.js';
-import type { Claim } from './matching.js';
+} from '../../apiserver/kinds/objects.ts';
+import { reconcilerFor, warningEvent } from '../framework/reconcile/reconciler.ts';
+import { create } from '../framework/reconcile/writes.ts';
+import type { Claim } from './matching.ts';
 
 /** A Pod must not use a claim that only happens to have the name of its ephemeral volume. */
 export const findOwnerMismatch = (claim: Claim, pod: Pod): string | undefined =>

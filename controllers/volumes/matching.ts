@@ -1,17 +1,17 @@
 // Matches PersistentVolumeClaims with PersistentVolumes, for the binder and the scheduler.
-import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.ts';
 import {
   compareQuantities,
   parseQuantity,
   type Quantity,
-} from '../../apiserver/apimachinery/quantity.js';
-import { storageClassAnnotation } from '../../apiserver/kinds/core/persistent-volume-claim/columns.js';
+} from '../../apiserver/apimachinery/quantity.ts';
+import { storageClassAnnotation } from '../../apiserver/kinds/core/persistent-volume-claim/columns.ts';
 import {
   compileSelector,
   type ClusterView,
   type Index,
-} from '../framework/reconcile/object-cache.js';
-import { isTerminating, type Objects } from '../../apiserver/kinds/objects.js';
+} from '../framework/reconcile/object-cache.ts';
+import { isTerminating, type Objects } from '../../apiserver/kinds/objects.ts';
 
 export type Claim = Objects['PersistentVolumeClaim'];
 export type Volume = Objects['PersistentVolume'];

@@ -1,15 +1,15 @@
 // Adoption and release: a workload controls the objects that its selector matches, unless another
 // controller has them already.
-import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { compareAscending } from '../../runtime/collections/compare.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { getStringMap } from '../../apiserver/apimachinery/field-accessors.ts';
 import {
   compileSelector,
   selectorOf,
   type ClusterView,
   type Index,
-} from '../framework/reconcile/object-cache.js';
+} from '../framework/reconcile/object-cache.ts';
 import {
   controllerOf,
   controllerReference,
@@ -17,9 +17,9 @@ import {
   type Kind,
   type Objects,
   type Observed,
-} from '../../apiserver/kinds/objects.js';
-import { watchChanges, type Watch } from '../framework/reconcile/reconciler.js';
-import { patch, type Write } from '../framework/reconcile/writes.js';
+} from '../../apiserver/kinds/objects.ts';
+import { watchChanges, type Watch } from '../framework/reconcile/reconciler.ts';
+import { patch, type Write } from '../framework/reconcile/writes.ts';
 
 export interface Dependents<T> {
   readonly owned: T[];

@@ -1,13 +1,13 @@
 // Pod helpers for the workload controllers: templates, availability, creation and deletion.
 import { createHash } from 'node:crypto';
 import type { CoreV1 } from '../../schemas/built-in-types.js';
-import { safeAlphabet } from '../../apiserver/apimachinery/generate-name.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { safeAlphabet } from '../../apiserver/apimachinery/generate-name.ts';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+} from '../../apiserver/apimachinery/kube-object.ts';
 import {
   controllerReference,
   findCondition,
@@ -15,9 +15,9 @@ import {
   isTerminating,
   type Observed,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
-import { normalEvent, warningEvent } from '../framework/reconcile/reconciler.js';
-import { create, remove, type Write } from '../framework/reconcile/writes.js';
+} from '../../apiserver/kinds/objects.ts';
+import { normalEvent, warningEvent } from '../framework/reconcile/reconciler.ts';
+import { create, remove, type Write } from '../framework/reconcile/writes.ts';
 
 export type PodTemplate = CoreV1.PodTemplateSpec;
 

@@ -1,6 +1,6 @@
 // The ReplicaSet and ReplicationController controllers, which keep a number of Pods running.
-import type { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { compileSelector } from '../framework/reconcile/object-cache.js';
+import type { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { compileSelector } from '../framework/reconcile/object-cache.ts';
 import {
   findCondition,
   isPodFinished,
@@ -8,15 +8,15 @@ import {
   isTerminating,
   type Objects,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/kinds/objects.ts';
 import {
   reconcilerFor,
   type ReconcileContext,
   type Result,
-} from '../framework/reconcile/reconciler.js';
-import { updateStatus, type Write } from '../framework/reconcile/writes.js';
-import { byAge, findDependents, watchOrphans } from './ownership.js';
-import { availabilityOf, createPod, deletePod, isPodActive, maxPodWritesPerPass } from './pods.js';
+} from '../framework/reconcile/reconciler.ts';
+import { updateStatus, type Write } from '../framework/reconcile/writes.ts';
+import { byAge, findDependents, watchOrphans } from './ownership.ts';
+import { availabilityOf, createPod, deletePod, isPodActive, maxPodWritesPerPass } from './pods.ts';
 
 type Replicated = Objects['ReplicaSet' | 'ReplicationController'];
 type Conditions = Replicated['status']['conditions'];

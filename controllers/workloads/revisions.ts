@@ -1,13 +1,13 @@
 // The ControllerRevisions of a StatefulSet or a DaemonSet. Each holds a Pod template as a strategic
 // merge patch, which `kubectl rollout undo` applies to the workload.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { getObject, semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
-import type { ClusterView } from '../framework/reconcile/object-cache.js';
-import { controllerReference, isTerminating, type Objects } from '../../apiserver/kinds/objects.js';
-import { warningEvent, type Event } from '../framework/reconcile/reconciler.js';
-import { create, patch, remove, updateStatus, type Write } from '../framework/reconcile/writes.js';
-import { findDependents } from './ownership.js';
-import { hashTemplate, maxCollisions, sortKeys, type PodTemplate } from './pods.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { getObject, semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { ClusterView } from '../framework/reconcile/object-cache.ts';
+import { controllerReference, isTerminating, type Objects } from '../../apiserver/kinds/objects.ts';
+import { warningEvent, type Event } from '../framework/reconcile/reconciler.ts';
+import { create, patch, remove, updateStatus, type Write } from '../framework/reconcile/writes.ts';
+import { findDependents } from './ownership.ts';
+import { hashTemplate, maxCollisions, sortKeys, type PodTemplate } from './pods.ts';
 
 export type Revision = Objects['ControllerRevision'];
 type Workload = Objects['DaemonSet' | 'StatefulSet'];

@@ -1,6 +1,6 @@
 // Looks up the built-in workloads that have a scale subresource.
-import type { ClusterView } from '../framework/reconcile/object-cache.js';
-import { apiVersions, type Objects } from '../../apiserver/kinds/objects.js';
+import type { ClusterView } from '../framework/reconcile/object-cache.ts';
+import { apiVersions, type Objects } from '../../apiserver/kinds/objects.ts';
 
 export const scalableKinds = [
   'Deployment',

@@ -2,21 +2,21 @@
 // they carry a bearer token that only this worker knows.
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { mastersGroup } from '../../apiserver/apimachinery/user-info.js';
-import { StaticTokenAuthenticator } from '../../apiserver/auth/authentication/bearer-token.js';
-import { statusReply } from '../../apiserver/http/filters/error-to-status.js';
-import { RequestContext, type Reply } from '../../apiserver/http/request-context.js';
-import { writeReply } from '../../apiserver/http/response/write-response.js';
-import type { HttpRequest, HttpResponse } from '../../apiserver/http/transport/types.js';
-import { adminName } from '../../apiserver/pki/pki.js';
-import { createObjectFinder } from '../../cluster/server/auth/service-account-keys.js';
-import type { CaBundle } from '../../cluster/server/certs/ca-bundle.js';
-import type { ServerHost } from '../../cluster/server/server-host.js';
-import type { MemberStorage, Transport } from '../../store/index.js';
-import { unavailableError } from '../node/unavailable.js';
-import type { ClusterApi, PlainRequest } from './protocol.js';
-import { SinkResponse } from './sink-response.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { mastersGroup } from '../../apiserver/apimachinery/user-info.ts';
+import { StaticTokenAuthenticator } from '../../apiserver/auth/authentication/bearer-token.ts';
+import { statusReply } from '../../apiserver/http/filters/error-to-status.ts';
+import { RequestContext, type Reply } from '../../apiserver/http/request-context.ts';
+import { writeReply } from '../../apiserver/http/response/write-response.ts';
+import type { HttpRequest, HttpResponse } from '../../apiserver/http/transport/types.ts';
+import { adminName } from '../../apiserver/pki/pki.ts';
+import { createObjectFinder } from '../../cluster/server/auth/service-account-keys.ts';
+import type { CaBundle } from '../../cluster/server/certs/ca-bundle.ts';
+import type { ServerHost } from '../../cluster/server/server-host.ts';
+import type { MemberStorage, Transport } from '../../store/index.ts';
+import { unavailableError } from '../node/unavailable.ts';
+import type { ClusterApi, PlainRequest } from './protocol.ts';
+import { SinkResponse } from './sink-response.ts';
 
 interface BrowserHostDeps {
   readonly transport: Transport;

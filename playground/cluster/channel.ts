@@ -1,7 +1,7 @@
 // Typed calls between the page and its workers. Unlike plain messages, a call rejects when the
 // other side is gone, and a StoreError keeps its code.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { StoreError, type StoreErrorCode } from '../../store/errors.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { StoreError, type StoreErrorCode } from '../../store/errors.ts';
 
 /** The first parameter of a method that streams. The method resolves when the stream ends. */
 export interface Sink<Item> {

@@ -1,6 +1,6 @@
 // A member's disk as plain data. The supervisor holds it, so that it outlives the member's worker.
-import type { BackendWrite } from '../../store/backend/backend.js';
-import { keyToString } from '../../store/backend/sorted-map.js';
+import type { BackendWrite } from '../../store/backend/backend.ts';
+import { keyToString } from '../../store/backend/sorted-map.ts';
 
 export interface WalFileImage {
   sizeBytes: number;

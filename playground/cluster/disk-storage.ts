@@ -1,11 +1,11 @@
 // A member's WAL and backend on a disk image. Reads are synchronous, so they use the member's own
 // copy, like a page cache. Every change also goes to the disk that the supervisor holds.
 import { randomBytes } from 'node:crypto';
-import { memoryBackend, type Backend } from '../../store/backend/backend.js';
-import type { BackendStorage } from '../../store/consensus/backend-storage.js';
-import type { SyncWrapper, WalDisk, WalFile } from '../../store/consensus/wal/disk.js';
-import type { MemberStorage } from '../../store/index.js';
-import { applyChange, walFile, type DiskChange, type DiskImage } from './disk-image.js';
+import { memoryBackend, type Backend } from '../../store/backend/backend.ts';
+import type { BackendStorage } from '../../store/consensus/backend-storage.ts';
+import type { SyncWrapper, WalDisk, WalFile } from '../../store/consensus/wal/disk.ts';
+import type { MemberStorage } from '../../store/index.ts';
+import { applyChange, walFile, type DiskChange, type DiskImage } from './disk-image.ts';
 
 export interface DiskWriter {
   write(change: DiskChange): void;

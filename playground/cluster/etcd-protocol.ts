@@ -1,8 +1,8 @@
 // The calls of the page's etcdctl. A request has the store's own types, and a response has those of
 // etcd's gRPC API, whose fields etcdctl prints.
-import type { PartialMessage } from '../../store/etcd-server/codec.js';
-import type * as wire from '../../store/etcd-server/messages.js';
-import type { DeleteOp, PutOp, RangeQuery, Txn, WatchQuery } from '../../store/kv.js';
+import type { PartialMessage } from '../../store/etcd-server/codec.ts';
+import type * as wire from '../../store/etcd-server/messages.ts';
+import type { DeleteOp, PutOp, RangeQuery, Txn, WatchQuery } from '../../store/kv.ts';
 
 type Header = PartialMessage<wire.RangeResponse>['header'];
 

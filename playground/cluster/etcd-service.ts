@@ -1,13 +1,13 @@
 // Serves the calls of the page's etcdctl in one member, and reports them to the console.
 import { createHash, randomUUID } from 'node:crypto';
-import { systemClock } from '../../runtime/time/clock.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
-import { defaultElectionMs } from '../../store/consensus/limits.js';
-import { StoreError } from '../../store/errors.js';
-import { LeaderGuard } from '../../store/etcd-server/require-leader.js';
-import { toWireMember } from '../../store/etcd-server/services/cluster-service.js';
-import { responseHeader } from '../../store/etcd-server/services/headers.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
+import { defaultElectionMs } from '../../store/consensus/limits.ts';
+import { StoreError } from '../../store/errors.ts';
+import { LeaderGuard } from '../../store/etcd-server/require-leader.ts';
+import { toWireMember } from '../../store/etcd-server/services/cluster-service.ts';
+import { responseHeader } from '../../store/etcd-server/services/headers.ts';
 import {
   hasWrites,
   toDeleteResponse,
@@ -15,12 +15,12 @@ import {
   toRangeResponse,
   toTxnResponse,
   toWireEvent,
-} from '../../store/etcd-server/services/kv-responses.js';
+} from '../../store/etcd-server/services/kv-responses.ts';
 import {
   toAlarmMember,
   toHashKvResponse,
   toStatusResponse,
-} from '../../store/etcd-server/services/maintenance-responses.js';
+} from '../../store/etcd-server/services/maintenance-responses.ts';
 import {
   isReadOnly,
   requestIdKey,
@@ -29,11 +29,11 @@ import {
   type PutOp,
   type Txn,
   type TxnResult,
-} from '../../store/kv.js';
-import type { MemberApi } from '../../store/member-api.js';
-import type { EtcdCallDetails, Tracer } from '../../store/trace.js';
-import type { Sink } from './channel.js';
-import type { EtcdCall, EtcdMethod, EtcdRequest, EtcdResponse } from './etcd-protocol.js';
+} from '../../store/kv.ts';
+import type { MemberApi } from '../../store/member-api.ts';
+import type { EtcdCallDetails, Tracer } from '../../store/trace.ts';
+import type { Sink } from './channel.ts';
+import type { EtcdCall, EtcdMethod, EtcdRequest, EtcdResponse } from './etcd-protocol.ts';
 
 interface CallContext<Response> extends Sink<Response> {
   readonly member: MemberApi;

@@ -4,21 +4,21 @@
 // calls of the page. The supervisor first calls `start`. It can also pause the member, as SIGSTOP
 // pauses a process.
 import assert from 'node:assert/strict';
-import { providePackageFiles } from '../../apiserver/paths.js';
-import { parseFlags } from '../../cluster/flags/config.js';
-import { startServer, type RunningServer } from '../../cluster/server/server.js';
-import { systemClock, type Clock } from '../../runtime/time/clock.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { FaultInjector } from '../../store/index.js';
-import { browserHost } from './browser-host.js';
-import { Channel, type ChannelMessage } from './channel.js';
-import { diskStorage } from './disk-storage.js';
-import { serveEtcdCall } from './etcd-service.js';
-import { PauseGate } from './pause-gate.js';
-import { PeerTransport } from './peer-transport.js';
-import type { MemberApi, MemberSignal, MemberStart, SupervisorApi } from './protocol.js';
-import { suspendableClock, type SuspendableClock } from './suspendable-clock.js';
-import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
+import { providePackageFiles } from '../../apiserver/paths.ts';
+import { parseFlags } from '../../cluster/flags/config.ts';
+import { startServer, type RunningServer } from '../../cluster/server/server.ts';
+import { systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { FaultInjector } from '../../store/index.ts';
+import { browserHost } from './browser-host.ts';
+import { Channel, type ChannelMessage } from './channel.ts';
+import { diskStorage } from './disk-storage.ts';
+import { serveEtcdCall } from './etcd-service.ts';
+import { PauseGate } from './pause-gate.ts';
+import { PeerTransport } from './peer-transport.ts';
+import type { MemberApi, MemberSignal, MemberStart, SupervisorApi } from './protocol.ts';
+import { suspendableClock, type SuspendableClock } from './suspendable-clock.ts';
+import { formatEncryptionConfig } from '../../console/lessons/encryption-config.ts';
 
 interface WorkerScope {
   readonly name: string;

@@ -1,16 +1,16 @@
 // The supervisor's handle on one member: a Web Worker that can be killed, paused and restarted, and
 // the disk that outlives it.
-import type { ConsoleEvent, ListedMember, MemberState } from '../../console/events.js';
+import type { ConsoleEvent, ListedMember, MemberState } from '../../console/events.ts';
 import {
   withJoinFlags,
   lastingCommands,
   type MemberControlCommand,
   type MemberLink,
-} from '../../console/member-link.js';
-import { StoreError } from '../../store/errors.js';
-import { Channel, type ChannelMessage } from './channel.js';
-import { applyChange, emptyDisk } from './disk-image.js';
-import type { MemberApi, MemberSignal, MemberStart, SupervisorApi } from './protocol.js';
+} from '../../console/member-link.ts';
+import { StoreError } from '../../store/errors.ts';
+import { Channel, type ChannelMessage } from './channel.ts';
+import { applyChange, emptyDisk } from './disk-image.ts';
+import type { MemberApi, MemberSignal, MemberStart, SupervisorApi } from './protocol.ts';
 
 export interface MemberWorkerDeps extends Omit<MemberStart, 'disk'> {
   readonly scriptUrl: string;

@@ -1,12 +1,12 @@
 // The members of the playground, set up like those of `frontdesk learn`. This class connects
 // them to each other, and chooses the one that serves clients.
-import { ConsoleRequestError } from '../../console/control-commands.js';
-import type { MemberState } from '../../console/events.js';
-import type { ConsoleStore } from '../../console/stored-value.js';
-import { iterate, type Channel } from './channel.js';
-import { defaultEndpoint } from './etcd-protocol.js';
-import { MemberWorker } from './member-worker.js';
-import type { Assets, MemberApi, MemberCount } from './protocol.js';
+import { ConsoleRequestError } from '../../console/control-commands.ts';
+import type { MemberState } from '../../console/events.ts';
+import type { ConsoleStore } from '../../console/stored-value.ts';
+import { iterate, type Channel } from './channel.ts';
+import { defaultEndpoint } from './etcd-protocol.ts';
+import { MemberWorker } from './member-worker.ts';
+import type { Assets, MemberApi, MemberCount } from './protocol.ts';
 
 /** The tab holds two copies of the data for each member: one in its worker, and one on its disk. */
 const quotaBytes = 32 * 2 ** 20;

@@ -1,6 +1,6 @@
 // Pauses a worker as SIGSTOP pauses a process. A browser cannot suspend a worker, but all of a
 // member's work starts with a timer or a message, and the gate holds those back.
-import type { Clock } from '../../runtime/time/clock.js';
+import type { Clock } from '../../runtime/time/clock.ts';
 
 export class PauseGate {
   /** Undefined unless the gate is closed. */

@@ -1,18 +1,18 @@
 // The transport between members, whose messages pass through the supervisor.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
-import type { MemberId, Message } from '../../store/consensus/raft/message.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.ts';
+import type { MemberId, Message } from '../../store/consensus/raft/message.ts';
 import type {
   ForwardOutcome,
   Peer,
   SnapshotMessage,
   Transport,
   TransportHandlers,
-} from '../../store/consensus/transport.js';
-import type { LogIdentity } from '../../store/consensus/wal/record.js';
-import { StoreError } from '../../store/errors.js';
-import type { Channel } from './channel.js';
-import type { PeerCall, PeerResult, SupervisorApi } from './protocol.js';
+} from '../../store/consensus/transport.ts';
+import type { LogIdentity } from '../../store/consensus/wal/record.ts';
+import { StoreError } from '../../store/errors.ts';
+import type { Channel } from './channel.ts';
+import type { PeerCall, PeerResult, SupervisorApi } from './protocol.ts';
 
 /** A paused peer never answers. */
 const callTimeoutMs = 10_000;

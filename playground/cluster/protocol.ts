@@ -1,20 +1,20 @@
 // The calls between the page, the supervisor and the members. Every call passes through
 // the supervisor, which is the members' network and holds their disks.
-import type { ConsoleEvent, ControlCommand } from '../../console/events.js';
-import type { MemberControlCommand } from '../../console/member-link.js';
-import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
-import type { MemberId, Message } from '../../store/consensus/raft/message.js';
-import type { ForwardOutcome, SnapshotMessage } from '../../store/consensus/transport.js';
+import type { ConsoleEvent, ControlCommand } from '../../console/events.ts';
+import type { MemberControlCommand } from '../../console/member-link.ts';
+import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.ts';
+import type { MemberId, Message } from '../../store/consensus/raft/message.ts';
+import type { ForwardOutcome, SnapshotMessage } from '../../store/consensus/transport.ts';
 import type {
   RangeQuery,
   RangeResult,
   StoreStatus,
   WatchBatch,
   WatchQuery,
-} from '../../store/kv.js';
-import type { Sink } from './channel.js';
-import type { DiskChange, DiskImage } from './disk-image.js';
-import type { EtcdCall, EtcdResponse, RestoreOptions } from './etcd-protocol.js';
+} from '../../store/kv.ts';
+import type { Sink } from './channel.ts';
+import type { DiskChange, DiskImage } from './disk-image.ts';
+import type { EtcdCall, EtcdResponse, RestoreOptions } from './etcd-protocol.ts';
 
 /** The name of the supervisor's worker. Any other worker is a member. */
 export const supervisorName = 'supervisor';

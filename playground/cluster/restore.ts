@@ -1,13 +1,13 @@
 // Restores all members from one etcd snapshot, as `frontdesk learn restore` does.
-import type { RestoreResult } from '../../console/member-link.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import type { ByteSource } from '../../store/backup/byte-source.js';
-import { restoreInto } from '../../store/backup/restore.js';
-import { statusOfSource } from '../../store/backup/status.js';
-import { applyChange, emptyDisk } from './disk-image.js';
-import { diskStorage } from './disk-storage.js';
-import type { Members } from './members.js';
-import type { RestoreOptions } from './etcd-protocol.js';
+import type { RestoreResult } from '../../console/member-link.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import type { ByteSource } from '../../store/backup/byte-source.ts';
+import { restoreInto } from '../../store/backup/restore.ts';
+import { statusOfSource } from '../../store/backup/status.ts';
+import { applyChange, emptyDisk } from './disk-image.ts';
+import { diskStorage } from './disk-storage.ts';
+import type { Members } from './members.ts';
+import type { RestoreOptions } from './etcd-protocol.ts';
 
 /** New revisions start beyond all issued ones, so that no client sees a revision number reused. */
 const revisionMargin = 1000;

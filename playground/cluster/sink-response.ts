@@ -2,9 +2,9 @@
 // Express's responses that the API server and the console's routes call.
 import { EventEmitter } from 'node:events';
 import type { OutgoingHttpHeaders } from 'node:http';
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import type { Sink } from './channel.js';
-import type { ResponsePart } from './protocol.js';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import type { Sink } from './channel.ts';
+import type { ResponsePart } from './protocol.ts';
 
 export class SinkResponse extends EventEmitter {
   /** Resolves at the end of the response, and rejects if it is cut short. */

@@ -1,9 +1,9 @@
 // The program of the supervisor's worker, which serves the page.
 import assert from 'node:assert/strict';
-import { providePackageFiles } from '../../apiserver/paths.js';
-import { Channel, type ChannelMessage } from './channel.js';
-import type { ClusterApi } from './protocol.js';
-import { Supervisor } from './supervisor.js';
+import { providePackageFiles } from '../../apiserver/paths.ts';
+import { Channel, type ChannelMessage } from './channel.ts';
+import type { ClusterApi } from './protocol.ts';
+import { Supervisor } from './supervisor.ts';
 
 let starting: Promise<Supervisor> | undefined;
 

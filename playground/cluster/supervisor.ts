@@ -1,27 +1,27 @@
 // Runs the members and the console's backend, as `frontdesk learn` does for processes.
-import { ConsoleBackend } from '../../console/console-backend.js';
-import { ConsoleRequestError } from '../../console/control-commands.js';
-import type { ControlCommand } from '../../console/events.js';
-import type { MemberProcesses, RestoreResult } from '../../console/member-link.js';
+import { ConsoleBackend } from '../../console/console-backend.ts';
+import { ConsoleRequestError } from '../../console/control-commands.ts';
+import type { ControlCommand } from '../../console/events.ts';
+import type { MemberProcesses, RestoreResult } from '../../console/member-link.ts';
 import {
   controlHandler,
   routes,
   sendError,
   type RouteHandler,
   type RouteResponse,
-} from '../../console/routes.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { decodeUtf8 } from '../../runtime/text/utf8.js';
-import { openBytes } from '../../store/backup/byte-source.js';
-import type { Sink } from './channel.js';
-import type { MemberWorker } from './member-worker.js';
-import { Members } from './members.js';
-import { PauseGate } from './pause-gate.js';
-import type { Assets, MemberCount, PlainRequest, ResponsePart } from './protocol.js';
-import { restoreMembers } from './restore.js';
-import { SinkResponse } from './sink-response.js';
-import { suspendableClock } from './suspendable-clock.js';
-import type { RestoreOptions } from './etcd-protocol.js';
+} from '../../console/routes.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { decodeUtf8 } from '../../runtime/text/utf8.ts';
+import { openBytes } from '../../store/backup/byte-source.ts';
+import type { Sink } from './channel.ts';
+import type { MemberWorker } from './member-worker.ts';
+import { Members } from './members.ts';
+import { PauseGate } from './pause-gate.ts';
+import type { Assets, MemberCount, PlainRequest, ResponsePart } from './protocol.ts';
+import { restoreMembers } from './restore.ts';
+import { SinkResponse } from './sink-response.ts';
+import { suspendableClock } from './suspendable-clock.ts';
+import type { RestoreOptions } from './etcd-protocol.ts';
 
 /** The page's user owns the cluster, so there is no login. */
 const owner = { user: undefined, isStillValid: () => Promise.resolve(true) };

@@ -1,6 +1,6 @@
 // A clock that can be suspended like that of a computer that sleeps. Its timers and its monotonic
 // time stand still, so no election timeout, request deadline or lease runs out. Unix time goes on.
-import type { Clock } from '../../runtime/time/clock.js';
+import type { Clock } from '../../runtime/time/clock.ts';
 
 interface PendingTimer {
   /** In this clock's monotonic time. */

@@ -1,6 +1,6 @@
 // The globals of Node.js. The build injects them into each module that names one.
-export { Buffer } from './buffer.js';
-export { setImmediate } from './timers.js';
+export { Buffer } from './buffer.ts';
+export { setImmediate } from './timers.ts';
 
 export const process = {
   env: {},

@@ -1,7 +1,7 @@
 // node:module for a browser, where the packages that Node.js loads on first use are bundled.
 import * as jsYaml from 'js-yaml';
 import * as re2js from 're2js';
-import { unavailableError } from './unavailable.js';
+import { unavailableError } from './unavailable.ts';
 
 const packages = new Map<string, unknown>([
   ['js-yaml', jsYaml],

@@ -1,20 +1,20 @@
 // The page's side of one cluster. It starts the supervisor's worker, and is the shell's host.
-import type { ControlCommand } from '../../console/events.js';
-import { Channel, iterate, type ChannelMessage } from '../cluster/channel.js';
+import type { ControlCommand } from '../../console/events.ts';
+import { Channel, iterate, type ChannelMessage } from '../cluster/channel.ts';
 import type {
   EtcdCall,
   EtcdMethod,
   EtcdResponse,
   RestoreOptions,
-} from '../cluster/etcd-protocol.js';
+} from '../cluster/etcd-protocol.ts';
 import {
   supervisorName,
   type Assets,
   type ClusterApi,
   type MemberCount,
   type ResponsePart,
-} from '../cluster/protocol.js';
-import type { HttpRequest, HttpResponse, ShellHost } from '../shell/types.js';
+} from '../cluster/protocol.ts';
+import type { HttpRequest, HttpResponse, ShellHost } from '../shell/types.ts';
 
 export class ClusterConnection implements ShellHost {
   /** Resolves when all members serve requests. Earlier requests wait for that. */

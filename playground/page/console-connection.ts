@@ -1,8 +1,8 @@
 // Connects the console's UI to the routes in the supervisor's worker, in place of HTTP.
 import { effect, type ReadonlySignal } from '@preact/signals';
-import type { EventFeed, ServerConnection } from '../../console/ui/state/server-connection.js';
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import type { ClusterConnection } from './cluster-connection.js';
+import type { EventFeed, ServerConnection } from '../../console/ui/state/server-connection.tsx';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
 
 /** @param cluster Changes with each reset, which the UI sees as a restart of its server. */
 export const consoleConnection = (

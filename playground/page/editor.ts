@@ -6,8 +6,8 @@ import { setDiagnostics, type Action, type Diagnostic } from '@codemirror/lint';
 import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import { findMistakes } from '../shell/find-mistakes.js';
-import type { Fix, Problem } from '../shell/types.js';
+import { findMistakes } from '../shell/find-mistakes.ts';
+import type { Fix, Problem } from '../shell/types.ts';
 
 const colors = HighlightStyle.define([
   { tag: tags.propertyName, color: 'var(--active)' },

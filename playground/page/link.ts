@@ -1,10 +1,10 @@
 // The URL fragment, which opens a lesson or a challenge, or fills the editor. It can also
 // ask for five members. A link never runs anything.
-import type { Challenge } from '../../console/lessons/challenges/challenge.js';
-import { challenges } from '../../console/lessons/challenges/challenges.js';
-import type { Lesson } from '../../console/lessons/lesson.js';
-import { findLinkedLesson, lessonFragment, lessons } from '../../console/lessons/lessons.js';
-import { memberCounts, type MemberCount } from '../cluster/protocol.js';
+import type { Challenge } from '../../console/lessons/challenges/challenge.ts';
+import { challenges } from '../../console/lessons/challenges/challenges.ts';
+import type { Lesson } from '../../console/lessons/lesson.ts';
+import { findLinkedLesson, lessonFragment, lessons } from '../../console/lessons/lessons.ts';
+import { memberCounts, type MemberCount } from '../cluster/protocol.ts';
 
 export type Link =
   | { readonly type: 'none' }

@@ -1,8 +1,8 @@
 // The page's entry point. It starts the cluster first, so that the members boot while the rest of
 // the page loads.
-import { providePackageFiles } from '../../apiserver/paths.js';
-import { ClusterConnection } from './cluster-connection.js';
-import { initialMemberCount } from './link.js';
+import { providePackageFiles } from '../../apiserver/paths.ts';
+import { ClusterConnection } from './cluster-connection.ts';
+import { initialMemberCount } from './link.ts';
 
 interface EmbeddedAssets {
   readonly workerScript: string;
@@ -19,5 +19,5 @@ const cluster = new ClusterConnection(assets, initialMemberCount(location.hash))
 // The client in the terminal reads the schemas too.
 providePackageFiles(assets.packageFiles);
 
-const { showPlayground } = await import('./show-playground.js');
+const { showPlayground } = await import('./show-playground.tsx');
 showPlayground(assets, cluster);

@@ -1,8 +1,8 @@
 // The two panels on the left: the manifest or the lessons, and the terminals.
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { LessonDrawer } from '../../console/ui/components/lesson-drawer.js';
-import type { PlaygroundState } from './playground-state.js';
-import type { Terminals, TerminalTab } from './terminals.js';
+import { LessonDrawer } from '../../console/ui/components/lesson-drawer.tsx';
+import type { PlaygroundState } from './playground-state.ts';
+import type { Terminals, TerminalTab } from './terminals.ts';
 
 export interface StateProps {
   readonly state: PlaygroundState;

@@ -1,19 +1,19 @@
 // The state of the page, and what its buttons do.
 import { computed, effect, signal, untracked, type Signal } from '@preact/signals';
-import { lessonFragment } from '../../console/lessons/lessons.js';
-import { startConsole, type ConsoleState } from '../../console/ui/start-console.js';
-import { embedder } from '../../console/ui/state/embedder.js';
-import { isLabLink } from '../../console/ui/state/open-lab.js';
-import { setServerConnection } from '../../console/ui/state/server-connection.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { Assets, MemberCount } from '../cluster/protocol.js';
-import { Shell } from '../shell/shell.js';
-import type { ApplyResult, Problem } from '../shell/types.js';
-import { ClusterConnection } from './cluster-connection.js';
-import { consoleConnection } from './console-connection.js';
-import { downloadFile } from './download-file.js';
-import { Editor } from './editor.js';
-import { exampleManifest } from './example-manifest.js';
+import { lessonFragment } from '../../console/lessons/lessons.ts';
+import { startConsole, type ConsoleState } from '../../console/ui/start-console.tsx';
+import { embedder } from '../../console/ui/state/embedder.tsx';
+import { isLabLink } from '../../console/ui/state/open-lab.tsx';
+import { setServerConnection } from '../../console/ui/state/server-connection.tsx';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { Assets, MemberCount } from '../cluster/protocol.ts';
+import { Shell } from '../shell/shell.ts';
+import type { ApplyResult, Problem } from '../shell/types.ts';
+import { ClusterConnection } from './cluster-connection.ts';
+import { consoleConnection } from './console-connection.ts';
+import { downloadFile } from './download-file.ts';
+import { Editor } from './editor.ts';
+import { exampleManifest } from './example-manifest.ts';
 import {
   challengeFragment,
   manifestFragment,
@@ -22,8 +22,8 @@ import {
   parseMemberCount,
   withMemberCount,
   withSubject,
-} from './link.js';
-import { Terminals } from './terminals.js';
+} from './link.ts';
+import { Terminals } from './terminals.ts';
 
 export type ClusterStatus =
   | { readonly type: 'starting' | 'ready' }

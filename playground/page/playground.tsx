@@ -1,12 +1,12 @@
 // The page's layout: the header, the panels on the left, and the console on the right.
 import { useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { Page } from '../../console/ui/start-console.js';
-import { server } from '../../console/ui/state/server-connection.js';
-import { memberCounts } from '../cluster/protocol.js';
-import { downloadFile } from './download-file.js';
-import { TerminalPanel, WorkPanel, type StateProps } from './panels.js';
-import { Splitter } from './splitter.js';
+import { Page } from '../../console/ui/start-console.tsx';
+import { server } from '../../console/ui/state/server-connection.tsx';
+import { memberCounts } from '../cluster/protocol.ts';
+import { downloadFile } from './download-file.ts';
+import { TerminalPanel, WorkPanel, type StateProps } from './panels.tsx';
+import { Splitter } from './splitter.tsx';
 
 const noticeMs = 5000;
 

@@ -2,9 +2,9 @@
 import { computed, signal } from '@preact/signals';
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal, type ITheme } from '@xterm/xterm';
-import { endedCommand } from '../../console/ui/state/embedder.js';
-import type { Shell } from '../shell/shell.js';
-import type { Session } from '../shell/types.js';
+import { endedCommand } from '../../console/ui/state/embedder.tsx';
+import type { Shell } from '../shell/shell.ts';
+import type { Session } from '../shell/types.ts';
 
 const maxTabs = 4;
 /** The emulator resumes drawing a few frames after it is shown again. */

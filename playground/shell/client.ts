@@ -1,29 +1,29 @@
 // The `frontdesk` and `kubectl` commands of the shell. They run the real client commands, with the
 // shell's files and streams and the page's cluster as their host.
 import { posix } from 'node:path';
-import { shells } from '../../runtime/shell/shells.js';
-import { defaultRelease } from '../../apiserver/releases/release.js';
-import { clientCommands } from '../../cli/client-commands.js';
-import { reportError, reportWarning, type ClientHost } from '../../cli/client/host.js';
-import { KubectlOnlyError } from '../../cli/client/kubectl-only-error.js';
-import { commandHelp } from '../../cli/command-help.js';
-import { splitCommand } from '../../cli/command-name.js';
-import { completeArgument, completeSyntax } from '../../cli/commands/complete-argument.js';
-import { describeCommand, maxWidth } from '../../cli/commands/describe-command.js';
-import { kubectlCommands } from '../../cli/kubectl-names.js';
-import { runControlCommand } from '../../cli/learn/control-commands.js';
-import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubeconfig-loader.js';
-import type { ClientTransport } from '../../client/transport/transport.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import type { ControlCommand } from '../../console/events.js';
-import { UsageError } from '../../runtime/options/flag-parser.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { defaultEndpoint } from '../cluster/etcd-protocol.js';
-import { adminKubeconfigPath, adviseOnEtcdPod } from './etcd-pod.js';
-import type { Files } from './files.js';
-import { readAll } from './pipe.js';
-import { requireStdin, type ProgramContext } from './program.js';
-import type { EditText, HttpRequest, ShellHost } from './types.js';
+import { shells } from '../../runtime/shell/shells.ts';
+import { defaultRelease } from '../../apiserver/releases/release.ts';
+import { clientCommands } from '../../cli/client-commands.ts';
+import { reportError, reportWarning, type ClientHost } from '../../cli/client/host.ts';
+import { KubectlOnlyError } from '../../cli/client/kubectl-only-error.ts';
+import { commandHelp } from '../../cli/command-help.ts';
+import { splitCommand } from '../../cli/command-name.ts';
+import { completeArgument, completeSyntax } from '../../cli/commands/complete-argument.ts';
+import { describeCommand, maxWidth } from '../../cli/commands/describe-command.ts';
+import { kubectlCommands } from '../../cli/kubectl-names.ts';
+import { runControlCommand } from '../../cli/learn/control-commands.ts';
+import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubeconfig-loader.ts';
+import type { ClientTransport } from '../../client/transport/transport.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import type { ControlCommand } from '../../console/events.ts';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { defaultEndpoint } from '../cluster/etcd-protocol.ts';
+import { adminKubeconfigPath, adviseOnEtcdPod } from './etcd-pod.ts';
+import type { Files } from './files.ts';
+import { readAll } from './pipe.ts';
+import { requireStdin, type ProgramContext } from './program.ts';
+import type { EditText, HttpRequest, ShellHost } from './types.ts';
 
 /** Only the path of this URL is used. */
 const serverUrl = 'https://playground.invalid';

@@ -1,5 +1,5 @@
 // Completes the last word of a command line, when the user presses Tab.
-import type { Files } from './files.js';
+import type { Files } from './files.ts';
 
 export interface CompletionDeps {
   readonly programNames: readonly string[];

@@ -1,6 +1,6 @@
 // Tutorials are written for kubeadm, which runs etcd as a static Pod. The playground has no such
 // Pod, so this provides what their first steps look for.
-import type { Files } from './files.js';
+import type { Files } from './files.ts';
 
 export const adminKubeconfigPath = '/etc/kubernetes/admin.conf';
 export const etcdManifestPath = '/etc/kubernetes/manifests/etcd.yaml';

@@ -1,6 +1,6 @@
 // Expands words to arguments, in bash's order: braces, then variables and $(…), then field splitting,
 // then `*`.
-import { ShellError, type List, type Word, type WordPart } from './syntax.js';
+import { ShellError, type List, type Word, type WordPart } from './syntax.ts';
 
 export interface ExpansionDeps {
   readonly valueOf: (variable: string) => string;

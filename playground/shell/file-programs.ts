@@ -1,7 +1,7 @@
 // The commands that hand a file to the page: the editors and `download`.
-import type { Program } from './program.js';
-import { ShellError } from './syntax.js';
-import { maxManifestBytes, type DownloadFile, type EditText } from './types.js';
+import type { Program } from './program.ts';
+import { ShellError } from './syntax.ts';
+import { maxManifestBytes, type DownloadFile, type EditText } from './types.ts';
 
 export const editorNames: readonly string[] = ['nano', 'vi', 'vim'];
 

@@ -1,7 +1,7 @@
 // The shell's files, which all terminals share. They are in memory. Writing a file creates its
 // directories, so that a path from a tutorial works without the machine that it was written for.
 import { posix } from 'node:path';
-import { ShellError } from './syntax.js';
+import { ShellError } from './syntax.ts';
 
 /** The limit of all files together, and of what a pipe or $(…) holds. */
 export const maxStoredBytes = 64 * 2 ** 20;

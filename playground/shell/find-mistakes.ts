@@ -1,7 +1,7 @@
 // Finds the mistakes in the editor's text as `frontdesk validate` does, without a request.
-import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
-import { describeDiagnostic } from '../../client/diagnostics/render.js';
-import type { Problem } from './types.js';
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.ts';
+import { describeDiagnostic } from '../../client/diagnostics/render.ts';
+import type { Problem } from './types.ts';
 
 /** A longer text is checked only when it is applied, because the check would delay typing. */
 const maxLength = 64 << 10;
@@ -16,8 +16,8 @@ export const toProblem = (diagnostic: Diagnostic): Problem => ({
 export async function findMistakes(text: string): Promise<Problem[]> {
   if (text.length > maxLength) return [];
   // The rules are loaded on first use, so that the page starts sooner.
-  const { checkFile } = await import('../../client/diagnostics/check-file.js');
-  const { KindCatalog } = await import('../../client/diagnostics/kind-catalog.js');
+  const { checkFile } = await import('../../client/diagnostics/check-file.ts');
+  const { KindCatalog } = await import('../../client/diagnostics/kind-catalog.ts');
   const { diagnostics } = checkFile('', text, new KindCatalog());
   // The cluster may have the CRD of a kind that the text does not define.
   return diagnostics

@@ -1,13 +1,13 @@
 // Runs parsed command lines for one terminal.
 import { setTimeout as delay } from 'node:timers/promises';
-import { plainScreen } from '../../cli/output/screen.js';
-import { shellQuote } from '../../runtime/shell/shell-quote.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { commandInEtcdPod, etcdPodNote, opensShell } from './etcd-pod.js';
-import { expandText, expandWords, type ExpansionDeps } from './expansion.js';
-import { homeDirectory, type Files } from './files.js';
-import { Pipe, readAll } from './pipe.js';
-import { requireStdin, type Program, type ProgramContext } from './program.js';
+import { plainScreen } from '../../cli/output/screen.ts';
+import { shellQuote } from '../../runtime/shell/shell-quote.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { commandInEtcdPod, etcdPodNote, opensShell } from './etcd-pod.ts';
+import { expandText, expandWords, type ExpansionDeps } from './expansion.ts';
+import { homeDirectory, type Files } from './files.ts';
+import { Pipe, readAll } from './pipe.ts';
+import { requireStdin, type Program, type ProgramContext } from './program.ts';
 import {
   parseLine,
   ShellError,
@@ -17,7 +17,7 @@ import {
   type List,
   type Redirection,
   type SimpleCommand,
-} from './syntax.js';
+} from './syntax.ts';
 
 const jobsNote =
   'shell: there is no job control, so this terminal waits. Use the other one, or press Ctrl-C.\n';

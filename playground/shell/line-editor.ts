@@ -1,5 +1,5 @@
 // Edits one command line in a terminal emulator, with the common keys of readline.
-import type { Terminal } from './types.js';
+import type { Terminal } from './types.ts';
 
 const maxHistory = 500;
 

@@ -1,6 +1,6 @@
 // Connects the output of one command to the input of the next.
-import { maxStoredBytes } from './files.js';
-import { ShellError } from './syntax.js';
+import { maxStoredBytes } from './files.ts';
+import { ShellError } from './syntax.ts';
 
 /** A write never waits, so the text that the reader has not taken yet is limited. */
 export class Pipe implements AsyncIterable<string> {

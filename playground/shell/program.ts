@@ -1,8 +1,8 @@
 // The interface of the shell's commands: their streams, files and variables.
-import type { ClientHost } from '../../cli/client/host.js';
-import type { Screen } from '../../cli/output/screen.js';
-import type { Files } from './files.js';
-import { ShellError } from './syntax.js';
+import type { ClientHost } from '../../cli/client/host.ts';
+import type { Screen } from '../../cli/output/screen.ts';
+import type { Files } from './files.ts';
+import { ShellError } from './syntax.ts';
 
 export type Input = AsyncIterable<string> | Iterable<string>;
 

@@ -1,13 +1,13 @@
 // Connects one terminal to the line editor and the interpreter.
-import type { Screen } from '../../cli/output/screen.js';
-import { wrap } from '../../cluster/flags/parser/help.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { continuationOf } from './completion.js';
-import { interruptedCode } from './interpreter.js';
-import { LineEditor, splitKeys } from './line-editor.js';
-import type { Input, ProgramContext } from './program.js';
-import { isIncomplete } from './syntax.js';
-import type { ApplyResult, Session, Terminal } from './types.js';
+import type { Screen } from '../../cli/output/screen.ts';
+import { wrap } from '../../cluster/flags/parser/help.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { continuationOf } from './completion.ts';
+import { interruptedCode } from './interpreter.ts';
+import { LineEditor, splitKeys } from './line-editor.ts';
+import type { Input, ProgramContext } from './program.ts';
+import { isIncomplete } from './syntax.ts';
+import type { ApplyResult, Session, Terminal } from './types.ts';
 
 /** The part of a command's context that belongs to its terminal. */
 export type TerminalContext = Omit<ProgramContext, 'files' | 'stdin'>;

@@ -1,21 +1,21 @@
 // The playground's shell: the files and commands that its terminals and its editor share.
-import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
-import { plainScreen, type Screen } from '../../cli/output/screen.js';
-import { describeFailure } from '../../client/describe-failure.js';
-import { diagnosticsOf } from '../../client/manifests/diagnosed-error.js';
-import { toProblem } from './find-mistakes.js';
-import { wrap } from '../../cluster/flags/parser/help.js';
-import { systemClock, type Clock } from '../../runtime/time/clock.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { ClientProgram } from './client.js';
-import { completeLine } from './completion.js';
-import { addKubeadmFiles } from './etcd-pod.js';
-import { Etcdctl } from './etcdctl/etcdctl.js';
-import { downloadProgram, editorNames, editorProgram } from './file-programs.js';
-import { Files, homeDirectory } from './files.js';
-import { builtinNames, Interpreter } from './interpreter.js';
-import type { Program } from './program.js';
-import { applyLine, manifestFile, TerminalSession, type TerminalContext } from './session.js';
+import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.ts';
+import { plainScreen, type Screen } from '../../cli/output/screen.ts';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { diagnosticsOf } from '../../client/manifests/diagnosed-error.ts';
+import { toProblem } from './find-mistakes.ts';
+import { wrap } from '../../cluster/flags/parser/help.ts';
+import { systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { ClientProgram } from './client.ts';
+import { completeLine } from './completion.ts';
+import { addKubeadmFiles } from './etcd-pod.ts';
+import { Etcdctl } from './etcdctl/etcdctl.ts';
+import { downloadProgram, editorNames, editorProgram } from './file-programs.ts';
+import { Files, homeDirectory } from './files.ts';
+import { builtinNames, Interpreter } from './interpreter.ts';
+import type { Program } from './program.ts';
+import { applyLine, manifestFile, TerminalSession, type TerminalContext } from './session.ts';
 import {
   maxManifestBytes,
   type ApplyResult,
@@ -25,8 +25,8 @@ import {
   type Session,
   type ShellHost,
   type Terminal,
-} from './types.js';
-import { utilities } from './utilities/utilities.js';
+} from './types.ts';
+import { utilities } from './utilities/utilities.ts';
 
 const utilityNames = [...utilities.keys(), ...builtinNames, ...editorNames, 'download'].sort();
 const programNames = ['frontdesk', 'kubectl', 'etcdctl', 'etcdutl', 'help', ...utilityNames];

@@ -1,16 +1,16 @@
 // The interfaces between the shell and the page's cluster, terminals and editor.
-import type { Fix } from '../../client/diagnostics/diagnostic.js';
-import type { HttpRequest, HttpResponse } from '../../client/transport/transport.js';
-import type { ControlCommand } from '../../console/events.js';
+import type { Fix } from '../../client/diagnostics/diagnostic.ts';
+import type { HttpRequest, HttpResponse } from '../../client/transport/transport.ts';
+import type { ControlCommand } from '../../console/events.ts';
 import type {
   EtcdCall,
   EtcdMethod,
   EtcdResponse,
   RestoreOptions,
-} from '../cluster/etcd-protocol.js';
+} from '../cluster/etcd-protocol.ts';
 
-export type { Fix } from '../../client/diagnostics/diagnostic.js';
-export type { HttpRequest, HttpResponse } from '../../client/transport/transport.js';
+export type { Fix } from '../../client/diagnostics/diagnostic.ts';
+export type { HttpRequest, HttpResponse } from '../../client/transport/transport.ts';
 
 /** The cluster that the shell's commands act on. Each method rejects with a message for the user. */
 export interface ShellHost {

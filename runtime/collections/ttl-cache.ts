@@ -1,6 +1,6 @@
 // The lru-cache settings for expensive lookups, such as token authentication and webhook responses.
 import { LRUCache } from 'lru-cache';
-import type { Clock } from '../time/clock.js';
+import type { Clock } from '../time/clock.ts';
 
 const maxBytes = 8 * 1024 * 1024;
 /** Larger entries are not cached, because a client could use them to evict all others. */

@@ -1,7 +1,7 @@
 // A concurrency limiter that queues fairly. Excess calls are queued per key, such as a user or a
 // client address, and the keys are served round-robin, so a heavy client delays only itself. When
 // the queue is full, the heaviest key's calls are rejected.
-import { FairQueue, type QueueItem } from './fair-queue.js';
+import { FairQueue, type QueueItem } from './fair-queue.ts';
 
 /** The memory limit for all queued calls, which legitimate load does not reach. */
 const maxQueuedBytes = 256 * 1024 * 1024;

@@ -1,5 +1,5 @@
 // Keeps a task that is retried every second from filling the log with one error.
-import type { Clock } from '../time/clock.js';
+import type { Clock } from '../time/clock.ts';
 
 const windowMs = 60_000;
 

@@ -1,7 +1,7 @@
 // A deduplicating work queue, like client-go's workqueue. A key is never processed concurrently
 // with itself, and is processed again if it is added while in progress. Failures are retried with
 // exponential backoff.
-import type { Timer } from '../time/timer.js';
+import type { Timer } from '../time/timer.ts';
 
 /** The delay before a retry, which doubles with each consecutive failure. */
 export interface Backoff {

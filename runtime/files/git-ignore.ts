@@ -2,7 +2,7 @@
 // a .gitignore with `*` hides the directory that it is in, including itself.
 import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { errorMessage } from '../text/error-message.js';
+import { errorMessage } from '../text/error-message.ts';
 
 export const gitIgnoreName = '.gitignore';
 const hideAllText = '# Written by frontdesk, because this directory holds keys or data.\n*\n';

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { lstat, readdir, stat } from 'node:fs/promises';
 import { join, parse } from 'node:path';
-import { escapeRegExp } from '../text/escape-regexp.js';
+import { escapeRegExp } from '../text/escape-regexp.ts';
 
 /** These directories rarely hold manifests, and walking them takes seconds. */
 const skipped = new Set(['node_modules', '.git']);

@@ -2,9 +2,9 @@
 // file in the repository's info/exclude, because a .gitignore is usually a tracked file.
 import fs from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { errorMessage } from '../text/error-message.js';
-import { printable } from '../text/sanitize.js';
-import { formatMissingNames, literalName } from './git-ignore.js';
+import { errorMessage } from '../text/error-message.ts';
+import { printable } from '../text/sanitize.ts';
+import { formatMissingNames, literalName } from './git-ignore.ts';
 
 export const privateMode = 0o600;
 /** In a worker thread, `process.stdout` has no descriptor. */

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { syncIfPossible } from './sync-path.js';
+import { syncIfPossible } from './sync-path.ts';
 
 export type FileContents = string | AsyncIterable<Uint8Array>;
 

@@ -4,9 +4,9 @@ import fs from 'node:fs';
 import { open, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { isatty } from 'node:tty';
-import { literalName } from './git-ignore.js';
-import { excludeFromGit, privateMode, protectDescriptor, stdoutFd } from './protect-secret.js';
-import { partSuffix, replaceFile, type FileContents, type ReplaceOptions } from './replace-file.js';
+import { literalName } from './git-ignore.ts';
+import { excludeFromGit, privateMode, protectDescriptor, stdoutFd } from './protect-secret.ts';
+import { partSuffix, replaceFile, type FileContents, type ReplaceOptions } from './replace-file.ts';
 
 export interface OutputOptions extends Pick<ReplaceOptions, 'verify'> {
   /** Whether the contents have a key, a token or stored data. */

@@ -1,7 +1,7 @@
 // The memory limit of this process's cgroup, and the memory that counts against it.
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { thresholds } from './thresholds.js';
+import { thresholds } from './thresholds.ts';
 
 /** In a smaller container, the caches alone could keep an empty store from accepting writes. */
 export const isMonitoredLimit = (limitBytes: number): boolean =>

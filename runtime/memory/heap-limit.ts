@@ -1,7 +1,7 @@
 // Finds the size at which V8 aborts the process: the limit of the old generation. V8 reports only
 // the sum of both generations, so this follows the precedence of flags in its `Heap::ConfigureHeap`.
 import { totalmem } from 'node:os';
-import { loadV8, readNodeFlags } from './v8-flags.js';
+import { loadV8, readNodeFlags } from './v8-flags.ts';
 
 const mib = 2 ** 20;
 const maxSemiSpaceMib = 32;

@@ -1,13 +1,13 @@
 // Notices that the heap or the container is nearly full, before V8 or the kernel ends the process.
 // It first drops reclaimable data, then disconnects stalled clients, then sheds watches, and then
 // raises the level to `full`. It polls, so it adds almost nothing to a request.
-import { sleep, type Clock } from '../time/clock.js';
-import { isMonitoredLimit, readMemoryLimitBytes } from './container-memory.js';
-import { Memory, type MemoryLevel } from './memory.js';
-import { fractionOf, ProcessMemory, type Usage } from './process-memory.js';
-import { maxResponseBudgetBytes } from './response-budget.js';
-import { stallSeconds } from './response-share.js';
-import { thresholds } from './thresholds.js';
+import { sleep, type Clock } from '../time/clock.ts';
+import { isMonitoredLimit, readMemoryLimitBytes } from './container-memory.ts';
+import { Memory, type MemoryLevel } from './memory.ts';
+import { fractionOf, ProcessMemory, type Usage } from './process-memory.ts';
+import { maxResponseBudgetBytes } from './response-budget.ts';
+import { stallSeconds } from './response-share.ts';
+import { thresholds } from './thresholds.ts';
 
 const pollIntervalMs = 100;
 const rarePollIntervalMs = 1_000;

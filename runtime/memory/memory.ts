@@ -1,8 +1,8 @@
 // The state of a server's memory, for its components. Only memory-monitor.ts changes the level.
-import { metric, type MetricFamily } from '../metrics/metrics.js';
-import { systemTimer, type Timer } from '../time/timer.js';
-import { ResponseBudget } from './response-budget.js';
-import { WatchBudget } from './watch-budget.js';
+import { metric, type MetricFamily } from '../metrics/metrics.ts';
+import { systemTimer, type Timer } from '../time/timer.ts';
+import { ResponseBudget } from './response-budget.ts';
+import { WatchBudget } from './watch-budget.ts';
 
 const ranks = { normal: 0, tight: 1, short: 2, full: 3, exhausted: 4 };
 

@@ -2,14 +2,14 @@
 // garbage collections. V8 schedules its own without regard to the container, so the garbage of lists
 // and deletions could pass that limit.
 import { measureMemory } from 'node:vm';
-import { largeObjectBytes } from '../scheduler/yield.js';
-import { sleep, type Clock } from '../time/clock.js';
-import { estimateUsedBytes, isMonitoredLimit, readAnonymousBytes } from './container-memory.js';
-import { readHeapLimitBytes } from './heap-limit.js';
-import type { Memory } from './memory.js';
-import { containerRangeBytes, thresholds } from './thresholds.js';
-import { exposeCollector, loadV8, tuneV8, type Purpose } from './v8-flags.js';
-import { lowerV8ThreadPriority } from './v8-thread-priority.js';
+import { largeObjectBytes } from '../scheduler/yield.ts';
+import { sleep, type Clock } from '../time/clock.ts';
+import { estimateUsedBytes, isMonitoredLimit, readAnonymousBytes } from './container-memory.ts';
+import { readHeapLimitBytes } from './heap-limit.ts';
+import type { Memory } from './memory.ts';
+import { containerRangeBytes, thresholds } from './thresholds.ts';
+import { exposeCollector, loadV8, tuneV8, type Purpose } from './v8-flags.ts';
+import { lowerV8ThreadPriority } from './v8-thread-priority.ts';
 
 const copiedBytesPerCheck = 2 * 2 ** 20;
 const garbagePollIntervalMs = 100;

@@ -1,9 +1,9 @@
 // Bounds the memory that responses hold until their clients have read them, for all of a server's
 // APIs. A response that needs much memory waits for it. Clients that have stopped reading are then
 // disconnected, so that they cannot keep it waiting.
-import type { Timer } from '../time/timer.js';
-import { ResponseHold, snapshotBytes, type HoldOwner } from './response-hold.js';
-import { ResponseShare } from './response-share.js';
+import type { Timer } from '../time/timer.ts';
+import { ResponseHold, snapshotBytes, type HoldOwner } from './response-hold.ts';
+import { ResponseShare } from './response-share.ts';
 
 export const maxResponseBudgetBytes = 256 * 2 ** 20;
 /** A snapshot also keeps old pages of the database file from being reused. */

@@ -5,7 +5,7 @@
 // - `build` runs code that finds out the amount as it goes. If the budget is used up, the partial
 //   result is discarded, and the code runs again after a wait.
 // - `beginWait` charges output that the client has not read yet. It never waits.
-import type { ResponseShare } from './response-share.js';
+import type { ResponseShare } from './response-share.ts';
 
 /** A smaller response is not charged, and never waits. */
 export const minChargedBytes = 64 * 1024;

@@ -1,6 +1,6 @@
 // Accounts for the memory of clients' watches. The monitor limits them, and ends the newest ones
 // when memory is short, so that readers of one server do not stop a cluster's writes.
-import { isNearLimit } from '../metrics/near-limit.js';
+import { isNearLimit } from '../metrics/near-limit.ts';
 
 export interface OpenWatch {
   /** The estimated memory that the watch holds. */

@@ -1,7 +1,7 @@
 // Measures event loop delay for /metrics, and reports when the event loop was blocked.
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { Clock } from '../time/clock.js';
-import { metric, type MetricFamily } from './metrics.js';
+import type { Clock } from '../time/clock.ts';
+import { metric, type MetricFamily } from './metrics.ts';
 
 export interface EventLoopStall {
   readonly heldMs: number;

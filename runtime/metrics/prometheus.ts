@@ -5,7 +5,7 @@ import collectMemory from 'prom-client/lib/metrics/osMemoryHeap.js';
 import collectMaxFiles from 'prom-client/lib/metrics/processMaxFileDescriptors.js';
 import collectOpenFiles from 'prom-client/lib/metrics/processOpenFileDescriptors.js';
 import collectStartTime from 'prom-client/lib/metrics/processStartTime.js';
-import { metric, type MetricFamily } from './metrics.js';
+import { metric, type MetricFamily } from './metrics.ts';
 
 /** Plain values that are already read, or a registry of prom-client metrics. */
 export type MetricSource = MetricFamily | Registry;

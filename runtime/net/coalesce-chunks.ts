@@ -3,7 +3,7 @@
 // block the event loop and exhaust memory.
 import type { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import { yieldToEventLoop } from '../scheduler/yield.js';
+import { yieldToEventLoop } from '../scheduler/yield.ts';
 
 /**
  * This many chunks per event loop iteration pass through directly. Ordinary requests have no more,

@@ -7,8 +7,8 @@
 // address.
 import type { Server, Socket } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import type { Clock } from '../time/clock.js';
-import { networkOf } from './network-of.js';
+import type { Clock } from '../time/clock.ts';
+import { networkOf } from './network-of.ts';
 
 export const maxHandshakesPerAddress = 4;
 /**

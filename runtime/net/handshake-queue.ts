@@ -6,11 +6,11 @@
 // arriving, some iterations start no handshake. Otherwise the listen backlog would overflow.
 import type { Server, Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
-import type { Clock } from '../time/clock.js';
-import { HandshakeLimiter } from './handshake-per-address-limit.js';
-import { defaultHandshakeTimeoutMs, HandshakeTimeouts } from './handshake-timeouts.js';
-import { networkOf } from './network-of.js';
-import { hasReceivedEnd, nativeHandleOf } from './socket-internals.js';
+import type { Clock } from '../time/clock.ts';
+import { HandshakeLimiter } from './handshake-per-address-limit.ts';
+import { defaultHandshakeTimeoutMs, HandshakeTimeouts } from './handshake-timeouts.ts';
+import { networkOf } from './network-of.ts';
+import { hasReceivedEnd, nativeHandleOf } from './socket-internals.ts';
 
 /** Up to 12 ms in total. The limit is low because a store write takes several iterations. */
 export const maxHandshakesPerIteration = 3;

@@ -6,8 +6,8 @@
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import type { Clock } from '../time/clock.js';
-import { tcpSocketOf } from './socket-internals.js';
+import type { Clock } from '../time/clock.ts';
+import { tcpSocketOf } from './socket-internals.ts';
 
 export const defaultHandshakeTimeoutMs = 10_000;
 

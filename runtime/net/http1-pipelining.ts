@@ -14,8 +14,8 @@ import type { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import { coalesceChunks } from './coalesce-chunks.js';
-import { limitKeyUpdates } from './tls-key-update-limit.js';
+import { coalesceChunks } from './coalesce-chunks.ts';
+import { limitKeyUpdates } from './tls-key-update-limit.ts';
 
 /** The number of requests that may wait behind the active one, on a TLS and on a plain port. */
 export const maxPipelinedRequests = { tls: 32, plain: 1_000 } as const;

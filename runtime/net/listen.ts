@@ -10,13 +10,13 @@ import {
   type Server as TlsServer,
   type TLSSocket,
 } from 'node:tls';
-import { enableTcpKeepalive } from './tcp-keepalive.js';
-import { systemClock } from '../time/clock.js';
-import { HandshakeQueue } from './handshake-queue.js';
-import { limitKeyUpdates } from './tls-key-update-limit.js';
-import { serverTlsOptions, trustIntermediateCas } from './tls-options.js';
-import { closeIfReserved } from '../process/file-descriptors.js';
-import { hostAndPort } from './host-and-port.js';
+import { enableTcpKeepalive } from './tcp-keepalive.ts';
+import { systemClock } from '../time/clock.ts';
+import { HandshakeQueue } from './handshake-queue.ts';
+import { limitKeyUpdates } from './tls-key-update-limit.ts';
+import { serverTlsOptions, trustIntermediateCas } from './tls-options.ts';
+import { closeIfReserved } from '../process/file-descriptors.ts';
+import { hostAndPort } from './host-and-port.ts';
 
 /** TLS restrictions beyond chain validation, for both incoming and outgoing connections. */
 export interface TlsRules {

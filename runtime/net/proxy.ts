@@ -8,10 +8,10 @@ import { EventEmitter } from 'node:events';
 import type { ClientRequest } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import { forwardAbort } from '../concurrency/forward-abort.js';
-import { errorMessage } from '../text/error-message.js';
-import { hostAndPort } from './host-and-port.js';
-import { clientTlsOptions, serverNameOf } from './tls-options.js';
+import { forwardAbort } from '../concurrency/forward-abort.ts';
+import { errorMessage } from '../text/error-message.ts';
+import { hostAndPort } from './host-and-port.ts';
+import { clientTlsOptions, serverNameOf } from './tls-options.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 type Address = ReturnType<typeof hostAndPort>;

@@ -3,8 +3,8 @@
 // while its connection sends other data, because Node.js measures progress for the whole session.
 import type { ServerHttp2Stream } from 'node:http2';
 import type { Duplex } from 'node:stream';
-import { wrappedStreamOf } from './socket-internals.js';
-import { systemTimer } from '../time/timer.js';
+import { wrappedStreamOf } from './socket-internals.ts';
+import { systemTimer } from '../time/timer.ts';
 
 /**
  * Node may take twice this long to detect the timeout. The kernel buffers megabytes for a slow

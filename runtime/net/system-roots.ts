@@ -4,7 +4,7 @@
 import { readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import tls from 'node:tls';
-import { maxSettingsBytes, readInputFile } from '../files/read-input.js';
+import { maxSettingsBytes, readInputFile } from '../files/read-input.ts';
 
 /** These hold the bundle of each common Linux distribution, and the certificates added to it. */
 const defaultDirectories = ['/etc/ssl/certs', '/etc/pki/tls/certs'];

@@ -2,7 +2,7 @@
 // OpenSSL nor Node.js limits them. One connection at 1 MB/s blocked the event loop for two seconds.
 import { setImmediate } from 'node:timers';
 import type { Server, TLSSocket } from 'node:tls';
-import { nativeHandleOf } from './socket-internals.js';
+import { nativeHandleOf } from './socket-internals.ts';
 
 /** A handshake derives five keys, and TLS needs new ones only after hundreds of gigabytes. */
 const maxKeys = 200;

@@ -12,8 +12,8 @@ import {
   type SecureVersion,
   type Server,
 } from 'node:tls';
-import { readSystemRoots, systemRootLocations } from './system-roots.js';
-import { keyExchangeGroups } from './tls-groups.js';
+import { readSystemRoots, systemRootLocations } from './system-roots.ts';
+import { keyExchangeGroups } from './tls-groups.ts';
 
 type Pem = string | Uint8Array;
 

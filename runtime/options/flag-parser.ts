@@ -1,7 +1,7 @@
 // Parses `--flag value`, `--flag=value` and FRONTDESK_* or ETCD_* environment variables against a
 // table of flag definitions. Invalid input causes a UsageError with a one-line message.
-import { errorMessage } from '../text/error-message.js';
-import { didYouMean } from '../text/suggest.js';
+import { errorMessage } from '../text/error-message.ts';
+import { didYouMean } from '../text/suggest.ts';
 
 export interface Flag<T> {
   /** The placeholder for the value in --help. It is empty for a flag that takes no value. */

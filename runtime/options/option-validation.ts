@@ -2,8 +2,8 @@
 // type, which would otherwise surface much later as an unrelated error. A format that users write in
 // files has a JSON Schema instead (apiserver/schema/validate-input.ts).
 import { inspect } from 'node:util';
-import { UsageError } from './flag-parser.js';
-import { didYouMean } from '../text/suggest.js';
+import { UsageError } from './flag-parser.ts';
+import { didYouMean } from '../text/suggest.ts';
 
 export interface OptionType {
   readonly description: string;

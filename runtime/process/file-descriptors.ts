@@ -2,7 +2,7 @@
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { devNull } from 'node:os';
-import { nativeHandleOf } from '../net/socket-internals.js';
+import { nativeHandleOf } from '../net/socket-internals.ts';
 
 /** The size of etcd's reserve. A limit below twice this is split in half instead. */
 const maxReserved = 150;

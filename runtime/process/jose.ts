@@ -1,6 +1,6 @@
 // Loads jose, the JWT library, on first use, so that it does not add to the startup time.
 import type * as JoseModule from 'jose';
-import { loadOnDemand } from './file-descriptors.js';
+import { loadOnDemand } from './file-descriptors.ts';
 
 export type Jose = typeof JoseModule;
 

@@ -4,7 +4,7 @@
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { basename, delimiter, extname, join, resolve } from 'node:path';
-import { quoteForCmd } from '../shell/quote-for-cmd.js';
+import { quoteForCmd } from '../shell/quote-for-cmd.ts';
 
 export const isWindows = process.platform === 'win32';
 

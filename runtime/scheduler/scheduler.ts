@@ -5,7 +5,7 @@
 // An iteration has three parts, each with one budget: new work from sockets and timers, one large
 // step, and the small steps that had to wait. No part can starve another.
 import { setImmediate } from 'node:timers';
-import { abandon, type Incremental } from './incremental.js';
+import { abandon, type Incremental } from './incremental.ts';
 
 /** Runs a task after the current event-loop iteration's I/O, like setImmediate. */
 export type Defer = (task: () => void) => void;

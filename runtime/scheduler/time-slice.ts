@@ -1,8 +1,8 @@
 // Gives the event loop an iteration during a long series of calls to a user's code, so that timers,
 // sockets and signals are served. The cost of such code is unknown, so it is timed, not counted.
 import { setImmediate } from 'node:timers';
-import { systemClock } from '../time/clock.js';
-import { scheduler } from './scheduler.js';
+import { systemClock } from '../time/clock.ts';
+import { scheduler } from './scheduler.ts';
 
 const sliceMs = 10;
 

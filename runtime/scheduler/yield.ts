@@ -1,6 +1,6 @@
 // The costs of common kinds of work, charged to the process's scheduler.
-import type { Incremental } from './incremental.js';
-import { scheduler } from './scheduler.js';
+import type { Incremental } from './incremental.ts';
+import { scheduler } from './scheduler.ts';
 
 /** A pass over more bytes than this gets its own event-loop iteration. */
 export const largeObjectBytes = 64 * 1024;

@@ -1,6 +1,6 @@
 // The syntax of the shells for which frontdesk prints instructions.
-import { quoteForCmd } from './quote-for-cmd.js';
-import { shellQuote } from './shell-quote.js';
+import { quoteForCmd } from './quote-for-cmd.ts';
+import { shellQuote } from './shell-quote.ts';
 
 export const shellNames = ['posix', 'fish', 'powershell', 'cmd'] as const;
 export type ShellName = (typeof shellNames)[number];

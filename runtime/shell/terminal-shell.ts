@@ -1,6 +1,6 @@
 // Chooses the shell for which an instruction is printed. If the stream is a file or a pipe, that is
 // always a POSIX shell, because scripts parse and evaluate such output.
-import { shells, type Shell, type ShellName } from './shells.js';
+import { shells, type Shell, type ShellName } from './shells.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -2,7 +2,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { runInNewContext } from 'node:vm';
-import { systemTimer, type Timer } from './timer.js';
+import { systemTimer, type Timer } from './timer.ts';
 
 export interface Clock extends Timer {
   /** Milliseconds since the Unix epoch. */

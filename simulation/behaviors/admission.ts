@@ -1,21 +1,21 @@
 // Rejects an invalid behavior annotation on a Pod or a Pod template, so that the client sees the
 // error when it applies the manifest. Warns about one on the workload itself, which has no effect,
 // and about a misspelled key.
-import { InputError } from '../../runtime/options/fields.js';
-import type { AdmissionPlugin } from '../../apiserver/admission/chain.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { invalid, invalidObject } from '../../apiserver/apimachinery/validation/field-error.js';
-import { didYouMean } from '../../runtime/text/suggest.js';
-import { fallbackClassAnnotation } from '../../apiserver/kinds/default-class.js';
+import { InputError } from '../../runtime/options/fields.ts';
+import type { AdmissionPlugin } from '../../apiserver/admission/chain.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { invalid, invalidObject } from '../../apiserver/apimachinery/validation/field-error.ts';
+import { didYouMean } from '../../runtime/text/suggest.ts';
+import { fallbackClassAnnotation } from '../../apiserver/kinds/default-class.ts';
 import {
   getObject,
   getObjects,
   getString,
   valueAt,
-} from '../../apiserver/apimachinery/field-accessors.js';
-import { indexAnnotation, simulatedLabel, stoppedAnnotation } from '../nodes.js';
-import { parseBehaviorAnnotation } from './parse.js';
-import { behaviorAnnotation, overrideAnnotation } from './plan.js';
+} from '../../apiserver/apimachinery/field-accessors.ts';
+import { indexAnnotation, simulatedLabel, stoppedAnnotation } from '../nodes.ts';
+import { parseBehaviorAnnotation } from './parse.ts';
+import { behaviorAnnotation, overrideAnnotation } from './plan.ts';
 
 const template = ['spec', 'template'];
 /** The path of the Pod or the Pod template in each kind. */

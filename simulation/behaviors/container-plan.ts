@@ -1,7 +1,7 @@
 // The times and outcomes that the kubelet follows for one container. plan.ts computes them.
 import type { CoreV1 } from '../../schemas/built-in-types.js';
-import type { LogLine } from './command.js';
-import type { Behavior } from './parse.js';
+import type { LogLine } from './command.ts';
+import type { Behavior } from './parse.ts';
 
 export type Container = CoreV1.Container;
 export type Role = 'init' | 'sidecar' | 'main' | 'ephemeral';

@@ -1,8 +1,8 @@
 // Replaces $(NAME) with the value of a container's environment variable, as a kubelet does in
 // commands, arguments, later variables and `subPathExpr`.
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import type { Container } from './container-plan.js';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import type { Container } from './container-plan.ts';
 
 /** Stands for a value that cannot be determined, such as a key of a missing Secret. */
 export const unknownValue = '\0';

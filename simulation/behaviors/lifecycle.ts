@@ -1,8 +1,8 @@
 // Works out what a container's probes and hooks do to its plan. They succeed, unless the spec shows
 // that they cannot. Their delays count only with realistic timing.
-import { formatOutput, predictCommand } from './command.js';
-import type { Container, ContainerPlan, Run, RunEvent } from './container-plan.js';
-import { checkCommand } from './spec-rules.js';
+import { formatOutput, predictCommand } from './command.ts';
+import type { Container, ContainerPlan, Run, RunEvent } from './container-plan.ts';
+import { checkCommand } from './spec-rules.ts';
 
 type Probe = NonNullable<Container['readinessProbe']>;
 type Hook = NonNullable<NonNullable<Container['lifecycle']>['postStart']>;

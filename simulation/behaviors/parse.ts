@@ -1,15 +1,15 @@
 // Validates behaviors and rules against schemas/pod-behaviors.schema.json, and converts them.
-import { InputError, isString, show, within } from '../../runtime/options/fields.js';
-import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import { parseQuantity, quantityMilliValue } from '../../apiserver/apimachinery/quantity.js';
-import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.js';
+import { InputError, isString, show, within } from '../../runtime/options/fields.ts';
+import { parseGoDuration } from '../../apiserver/apimachinery/duration.ts';
+import { parseQuantity, quantityMilliValue } from '../../apiserver/apimachinery/quantity.ts';
+import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.ts';
 import type {
   PodBehavior,
   PodBehaviorName,
   PodBehaviorOptions,
   PodBehaviorRule,
   PodFailure,
-} from './types.js';
+} from './types.ts';
 
 /** The validated PodBehaviorOptions for one container, combined. */
 export interface Behavior {

@@ -1,21 +1,21 @@
 // Chooses the behavior of each container from its sources, and turns it into a plan: the times and
 // outcomes that the kubelet follows.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { matchesPattern } from '../../runtime/text/wildcard.js';
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import { predictCommand, type Prediction } from './command.js';
-import type { Container, ContainerPlan, Role, Run } from './container-plan.js';
-import { environmentOf, expand, unknownValue } from './environment.js';
-import { withLifecycleDelays, withLifecycleFailures } from './lifecycle.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { matchesPattern } from '../../runtime/text/wildcard.ts';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import { predictCommand, type Prediction } from './command.ts';
+import type { Container, ContainerPlan, Role, Run } from './container-plan.ts';
+import { environmentOf, expand, unknownValue } from './environment.ts';
+import { withLifecycleDelays, withLifecycleFailures } from './lifecycle.ts';
 import {
   parseBehavior,
   parseBehaviorAnnotation,
   warnOnce,
   type Behavior,
   type Rule,
-} from './parse.js';
-import { withRealContainer, type RealContainerFinder } from './real-container.js';
+} from './parse.ts';
+import { withRealContainer, type RealContainerFinder } from './real-container.ts';
 import {
   checkAdmission,
   checkConfig,
@@ -23,8 +23,8 @@ import {
   checkSandbox,
   checkStart,
   type PodProblem,
-} from './spec-rules.js';
-import type { PodBehaviorFunction } from './types.js';
+} from './spec-rules.ts';
+import type { PodBehaviorFunction } from './types.ts';
 
 export const behaviorAnnotation = 'frontdesk.test/behavior';
 /** Set by `cluster.setPodBehavior`. It takes precedence even over the `podBehavior` function. */

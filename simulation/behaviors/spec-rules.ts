@@ -1,13 +1,13 @@
 // The failures that follow from the Pod spec alone, whatever the image contains, with the messages
 // of a kubelet that uses containerd. lifecycle.ts has those of probes and hooks.
 import { posix } from 'node:path';
-import { parseQuantity, quantityValue } from '../../apiserver/apimachinery/quantity.js';
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import type { Node, Pod } from '../../apiserver/kinds/objects.js';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { expand, type Environment } from './environment.js';
-import { findImageError } from './image-reference.js';
-import type { Container } from './container-plan.js';
+import { parseQuantity, quantityValue } from '../../apiserver/apimachinery/quantity.ts';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
+import type { Node, Pod } from '../../apiserver/kinds/objects.ts';
+import { getString } from '../../apiserver/apimachinery/field-accessors.ts';
+import { expand, type Environment } from './environment.ts';
+import { findImageError } from './image-reference.ts';
+import type { Container } from './container-plan.ts';
 
 export interface PodProblem {
   readonly reason: string;

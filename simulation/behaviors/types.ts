@@ -1,5 +1,5 @@
 // The public types that describe what a simulated Pod does.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 
 /** The named behaviors. docs/reference/simulated-workloads.md describes each one. */
 export type PodBehaviorName =

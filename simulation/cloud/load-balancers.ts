@@ -1,14 +1,14 @@
 // Gives LoadBalancer Services and Ingresses an address in 10.126.0.0/16. Nothing listens there.
-import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.js';
-import { isTerminating, type Objects } from '../../apiserver/kinds/objects.js';
+import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.ts';
+import { isTerminating, type Objects } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
   warningEvent,
-} from '../../controllers/framework/reconcile/reconciler.js';
-import { updateStatus } from '../../controllers/framework/reconcile/writes.js';
-import { formatIpv4 } from '../nodes.js';
-import { buildRoleAndBinding } from './rbac.js';
+} from '../../controllers/framework/reconcile/reconciler.ts';
+import { updateStatus } from '../../controllers/framework/reconcile/writes.ts';
+import { formatIpv4 } from '../nodes.ts';
+import { buildRoleAndBinding } from './rbac.ts';
 
 type Service = Objects['Service'];
 

@@ -1,23 +1,23 @@
 // The default StorageClass, and a provisioner that creates, expands and deletes volumes that hold
 // no data. A simulated CSI driver does no work, so it also stands in for other provisioners.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import { isTerminating } from '../../apiserver/kinds/objects.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
+import { isTerminating } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
   warningEvent,
   type Reconciler,
   type Result,
-} from '../../controllers/framework/reconcile/reconciler.js';
+} from '../../controllers/framework/reconcile/reconciler.ts';
 import {
   create,
   remove,
   update,
   updateStatus,
-} from '../../controllers/framework/reconcile/writes.js';
-import { watchClasses } from '../../controllers/volumes/binder.js';
+} from '../../controllers/framework/reconcile/writes.ts';
+import { watchClasses } from '../../controllers/volumes/binder.ts';
 import {
   classOf,
   findReservedVolume,
@@ -28,13 +28,13 @@ import {
   selectedNodeAnnotation,
   type Claim,
   type Volume,
-} from '../../controllers/volumes/matching.js';
+} from '../../controllers/volumes/matching.ts';
 import {
   defaultStorageClassAnnotations,
   fallbackClassAnnotation,
-} from '../../apiserver/kinds/default-class.js';
-import type { SimulationSettings } from '../settings.js';
-import { buildRoleAndBinding } from './rbac.js';
+} from '../../apiserver/kinds/default-class.ts';
+import type { SimulationSettings } from '../settings.ts';
+import { buildRoleAndBinding } from './rbac.ts';
 
 const identity = 'volume-provisioner';
 const driver = 'simulated.frontdesk.test';

@@ -1,5 +1,5 @@
 // Permissions for the simulated cloud controllers that have no role in a default cluster.
-import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 
 const apiGroup = 'rbac.authorization.k8s.io';
 const apiVersion = `${apiGroup}/v1`;

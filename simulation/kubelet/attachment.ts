@@ -1,11 +1,11 @@
 // A ReadWriteOnce volume attaches to one Node at a time. A Pod on another Node waits for it, as it
 // would for the attach-detach controller of kube-controller-manager.
-import { getObject, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { keyFor } from '../../apiserver/apimachinery/object-key.js';
-import { isPodFinished, type Pod } from '../../apiserver/kinds/objects.js';
-import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.js';
-import { provisionedByAnnotation } from '../../controllers/volumes/matching.js';
+import { getObject, getString, getStrings } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { keyFor } from '../../apiserver/apimachinery/object-key.ts';
+import { isPodFinished, type Pod } from '../../apiserver/kinds/objects.ts';
+import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.ts';
+import { provisionedByAnnotation } from '../../controllers/volumes/matching.ts';
 
 export const claimNamesOf = ({ spec }: Pod): string[] =>
   (spec.volumes ?? []).flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);

@@ -3,15 +3,15 @@ import {
   badRequest,
   internalError,
   serviceUnavailable,
-} from '../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { Node, Pod } from '../../apiserver/kinds/objects.js';
-import type { RestReply, RestRequest, ScriptedCommand } from '../../apiserver/rest/rest-request.js';
-import { isKubeletRunning, isSimulatedNode } from '../nodes.js';
-import { openLog, type LogDeps } from './logs.js';
-import { containerStatusOf } from './pod-status.js';
-import type { ControllerApi } from '../../controllers/framework/controller-api.js';
-import { listerFor } from '../../controllers/framework/listed-kinds.js';
+} from '../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Node, Pod } from '../../apiserver/kinds/objects.ts';
+import type { RestReply, RestRequest, ScriptedCommand } from '../../apiserver/rest/rest-request.ts';
+import { isKubeletRunning, isSimulatedNode } from '../nodes.ts';
+import { openLog, type LogDeps } from './logs.ts';
+import { containerStatusOf } from './pod-status.ts';
+import type { ControllerApi } from '../../controllers/framework/controller-api.ts';
+import { listerFor } from '../../controllers/framework/listed-kinds.ts';
 
 export interface ExecTarget {
   readonly namespace: string;

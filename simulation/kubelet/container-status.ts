@@ -1,8 +1,8 @@
 // Builds the statuses that a container passes through.
 import { createHash } from 'node:crypto';
 import type { CoreV1 } from '../../schemas/built-in-types.js';
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import type { Container, ContainerPlan } from '../behaviors/container-plan.js';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import type { Container, ContainerPlan } from '../behaviors/container-plan.ts';
 
 export type ContainerStatus = CoreV1.ContainerStatus;
 export type Terminated = CoreV1.ContainerStateTerminated;

@@ -1,10 +1,10 @@
 // The state machine of one container. It continues from the stored ContainerStatus after a restart.
-import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { getObjects, getString, valueAt } from '../../apiserver/apimachinery/field-accessors.js';
-import { formatOutput } from '../behaviors/command.js';
-import type { ContainerPlan, Run } from '../behaviors/container-plan.js';
-import { restartPolicyOf } from '../behaviors/plan.js';
-import { formatPod } from '../behaviors/spec-rules.js';
+import { formatTime } from '../../apiserver/apimachinery/time.ts';
+import { getObjects, getString, valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
+import { formatOutput } from '../behaviors/command.ts';
+import type { ContainerPlan, Run } from '../behaviors/container-plan.ts';
+import { restartPolicyOf } from '../behaviors/plan.ts';
+import { formatPod } from '../behaviors/spec-rules.ts';
 import {
   awaitingRestart,
   creatingReason,
@@ -13,7 +13,7 @@ import {
   waiting,
   type ContainerStatus,
   type Terminated,
-} from './container-status.js';
+} from './container-status.ts';
 import {
   isDue,
   rememberIfChanged,
@@ -21,7 +21,7 @@ import {
   recordEvent,
   timeOf,
   type SyncContext,
-} from './sync-context.js';
+} from './sync-context.ts';
 
 const initialBackOffMs = 10_000;
 const maxBackOffMs = 300_000;

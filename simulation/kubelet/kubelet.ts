@@ -1,27 +1,27 @@
 // The kubelet of all simulated Nodes. It decides when to run a Pod's state machine, and allocates
 // Pod addresses.
-import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.js';
-import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.js';
+import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import type { ClusterView, Index } from '../../controllers/framework/reconcile/object-cache.ts';
 import {
   isPodFinished,
   type Node,
   type Observed,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/kinds/objects.ts';
 import {
   reconcilerFor,
   watch,
   watchChanges,
   type Reconciler,
   type Watch,
-} from '../../controllers/framework/reconcile/reconciler.js';
-import { planPod } from '../behaviors/plan.js';
-import { formatIpv4, isKubeletRunning, kubeletIdentity, podNetwork } from '../nodes.js';
-import type { SimulationSettings } from '../settings.js';
-import { findAttachErrors, podsSharingClaims } from './attachment.js';
-import { requiredReferences } from './references.js';
-import { isResizeDeferred } from './resize.js';
-import { syncPod } from './sync-pod.js';
+} from '../../controllers/framework/reconcile/reconciler.ts';
+import { planPod } from '../behaviors/plan.ts';
+import { formatIpv4, isKubeletRunning, kubeletIdentity, podNetwork } from '../nodes.ts';
+import type { SimulationSettings } from '../settings.ts';
+import { findAttachErrors, podsSharingClaims } from './attachment.ts';
+import { requiredReferences } from './references.ts';
+import { isResizeDeferred } from './resize.ts';
+import { syncPod } from './sync-pod.ts';
 
 const byIp: Index<Pod> = (pod) =>
   pod.status.podIP === undefined || isPodFinished(pod) ? [] : [pod.status.podIP];

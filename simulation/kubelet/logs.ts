@@ -1,18 +1,18 @@
 // Serves pods/log. A simulated container's lines are derived from its plan and status, so none are
 // stored.
-import { badRequest } from '../../apiserver/apimachinery/api-error.js';
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { formatMicroTime } from '../../apiserver/apimachinery/time.js';
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import type { TextSink } from '../../apiserver/rest/rest-request.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { ContainerPlan, TimedLine } from '../behaviors/container-plan.js';
-import { planPod, type BehaviorSources } from '../behaviors/plan.js';
-import type { ContainerStatus, Terminated } from './container-status.js';
-import { containerStatusOf } from './pod-status.js';
-import { recallTime, timeOf, type PodMemory } from './sync-context.js';
-import type { Lister } from '../../controllers/framework/controller-api.js';
+import { badRequest } from '../../apiserver/apimachinery/api-error.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import { formatMicroTime } from '../../apiserver/apimachinery/time.ts';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import type { TextSink } from '../../apiserver/rest/rest-request.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { ContainerPlan, TimedLine } from '../behaviors/container-plan.ts';
+import { planPod, type BehaviorSources } from '../behaviors/plan.ts';
+import type { ContainerStatus, Terminated } from './container-status.ts';
+import { containerStatusOf } from './pod-status.ts';
+import { recallTime, timeOf, type PodMemory } from './sync-context.ts';
+import type { Lister } from '../../controllers/framework/controller-api.ts';
 
 export interface LogDeps {
   readonly behaviors: BehaviorSources;

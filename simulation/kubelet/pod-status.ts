@@ -1,8 +1,8 @@
 // Derives a Pod's phase and conditions from the statuses of its containers.
-import { findCondition, withCondition, type Pod } from '../../apiserver/kinds/objects.js';
-import type { ContainerPlan, Role } from '../behaviors/container-plan.js';
-import type { PodPlan } from '../behaviors/plan.js';
-import { initialStatus, stopContainer, type ContainerStatus } from './container-status.js';
+import { findCondition, withCondition, type Pod } from '../../apiserver/kinds/objects.ts';
+import type { ContainerPlan, Role } from '../behaviors/container-plan.ts';
+import type { PodPlan } from '../behaviors/plan.ts';
+import { initialStatus, stopContainer, type ContainerStatus } from './container-status.ts';
 
 export type PodStatus = Pod['status'];
 

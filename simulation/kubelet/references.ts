@@ -1,11 +1,11 @@
 // Finds the Secrets, ConfigMaps and claims that a Pod requires, and reports those that are missing.
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import { warningEvent } from '../../controllers/framework/reconcile/reconciler.js';
-import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { containersOf } from '../behaviors/plan.js';
-import { mountedVolumes, mountFailure } from '../behaviors/spec-rules.js';
-import { rememberIfChanged, type SyncContext } from './sync-context.js';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import { warningEvent } from '../../controllers/framework/reconcile/reconciler.ts';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { containersOf } from '../behaviors/plan.ts';
+import { mountedVolumes, mountFailure } from '../behaviors/spec-rules.ts';
+import { rememberIfChanged, type SyncContext } from './sync-context.ts';
 
 export interface Reference {
   readonly kind: 'ConfigMap' | 'PersistentVolumeClaim' | 'Secret';

@@ -1,17 +1,17 @@
 // In-place resize: applies changed container resources if they fit on the Node.
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
 import {
   findCondition,
   isPodFinished,
   withCondition,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
-import { normalEvent, warningEvent } from '../../controllers/framework/reconcile/reconciler.js';
-import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
-import { allocatableOf, allocatedRequestsOf, desiredRequestsOf } from '../resources.js';
-import { restartNow } from './container.js';
-import type { ContainerState, PodStatus } from './pod-status.js';
-import type { SyncContext } from './sync-context.js';
+} from '../../apiserver/kinds/objects.ts';
+import { normalEvent, warningEvent } from '../../controllers/framework/reconcile/reconciler.ts';
+import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
+import { allocatableOf, allocatedRequestsOf, desiredRequestsOf } from '../resources.ts';
+import { restartNow } from './container.ts';
+import type { ContainerState, PodStatus } from './pod-status.ts';
+import type { SyncContext } from './sync-context.ts';
 
 const pendingType = 'PodResizePending';
 

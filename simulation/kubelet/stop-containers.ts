@@ -1,8 +1,8 @@
 // Stops the containers of a Pod that is deleted or has passed its deadline.
-import { stopContainer } from './container-status.js';
-import { currentRun, startedMsOf } from './container.js';
-import { withRole, type ContainerState } from './pod-status.js';
-import { isDue, rememberIfChanged, recordEvent, type SyncContext } from './sync-context.js';
+import { stopContainer } from './container-status.ts';
+import { currentRun, startedMsOf } from './container.ts';
+import { withRole, type ContainerState } from './pod-status.ts';
+import { isDue, rememberIfChanged, recordEvent, type SyncContext } from './sync-context.ts';
 
 export const isRunning = ({ status }: ContainerState): boolean =>
   status.state?.running !== undefined;

@@ -1,7 +1,7 @@
 // The inputs of one pass over a Pod, and the Events, timer and memory that the pass produces.
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import type { Event } from '../../controllers/framework/reconcile/reconciler.js';
-import type { ContainerPlan } from '../behaviors/container-plan.js';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import type { Event } from '../../controllers/framework/reconcile/reconciler.ts';
+import type { ContainerPlan } from '../behaviors/container-plan.ts';
 
 /**
  * What the kubelet knows about a Pod beyond its status: times in milliseconds, back-off counters,

@@ -7,27 +7,27 @@ import {
   isTerminating,
   withCondition,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   warningEvent,
   type ReconcileContext,
   type Result,
-} from '../../controllers/framework/reconcile/reconciler.js';
-import { remove, updateStatus } from '../../controllers/framework/reconcile/writes.js';
+} from '../../controllers/framework/reconcile/reconciler.ts';
+import { remove, updateStatus } from '../../controllers/framework/reconcile/writes.ts';
 import {
   byController,
   type ClusterView,
-} from '../../controllers/framework/reconcile/object-cache.js';
-import type { PodPlan } from '../behaviors/plan.js';
+} from '../../controllers/framework/reconcile/object-cache.ts';
+import type { PodPlan } from '../behaviors/plan.ts';
 import {
   awaitingRestart,
   creatingReason,
   stopContainer,
   terminated,
   waiting,
-} from './container-status.js';
-import { actionAfter, advanceContainer, isInPostStart } from './container.js';
+} from './container-status.ts';
+import { actionAfter, advanceContainer, isInPostStart } from './container.ts';
 import {
   buildPodStatus,
   containerStates,
@@ -38,10 +38,10 @@ import {
   withRole,
   type ContainerState,
   type PodStatus,
-} from './pod-status.js';
-import { checkReferences, type MissingReference } from './references.js';
-import { resize } from './resize.js';
-import { isRunning, recordKilling, stopContainers } from './stop-containers.js';
+} from './pod-status.ts';
+import { checkReferences, type MissingReference } from './references.ts';
+import { resize } from './resize.ts';
+import { isRunning, recordKilling, stopContainers } from './stop-containers.ts';
 import {
   isDue,
   rememberIfChanged,
@@ -49,7 +49,7 @@ import {
   timeOf,
   type PodMemory,
   type SyncContext,
-} from './sync-context.js';
+} from './sync-context.ts';
 
 export interface SyncOptions {
   readonly plan: PodPlan;

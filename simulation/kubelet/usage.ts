@@ -1,7 +1,7 @@
 // The simulated resource use of Pods, which metrics.k8s.io and the autoscaler report.
-import type { Pod } from '../../apiserver/kinds/objects.js';
-import { planPod, type BehaviorSources } from '../behaviors/plan.js';
-import { containerStatusOf } from './pod-status.js';
+import type { Pod } from '../../apiserver/kinds/objects.ts';
+import { planPod, type BehaviorSources } from '../behaviors/plan.ts';
+import { containerStatusOf } from './pod-status.ts';
 
 export interface ContainerUsage {
   readonly name: string;

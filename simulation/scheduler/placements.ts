@@ -1,8 +1,8 @@
 // The scheduler's totals per Node, updated one Pod at a time so that scheduling scans no Pods. They
 // include Pods whose binding is still in flight.
-import { controllerOf, type Pod } from '../../apiserver/kinds/objects.js';
-import { containersOf } from '../behaviors/plan.js';
-import { reservedRequestsOf, type Amounts } from '../resources.js';
+import { controllerOf, type Pod } from '../../apiserver/kinds/objects.ts';
+import { containersOf } from '../behaviors/plan.ts';
+import { reservedRequestsOf, type Amounts } from '../resources.ts';
 
 export type Counts = Map<string, number>;
 

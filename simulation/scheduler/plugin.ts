@@ -1,7 +1,7 @@
 // The contract of the scheduler's filters and scores.
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import type { Node, Pod } from '../../apiserver/kinds/objects.js';
-import type { Placements } from './placements.js';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
+import type { Node, Pod } from '../../apiserver/kinds/objects.ts';
+import type { Placements } from './placements.ts';
 
 /** The inputs of one attempt to schedule a Pod. */
 export interface Attempt {

@@ -1,15 +1,15 @@
 // The default scheduler. It binds pending Pods in priority order, and retries an unschedulable Pod
 // when something changes that could make it fit. Its state is rebuilt from the objects at startup.
-import { keyOf } from '../../apiserver/apimachinery/object-key.js';
-import { authenticatedGroup } from '../../apiserver/apimachinery/user-info.js';
-import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import { authenticatedGroup } from '../../apiserver/apimachinery/user-info.ts';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
 import {
   isPodFinished,
   isTerminating,
   withCondition,
   type Node,
   type Pod,
-} from '../../apiserver/kinds/objects.js';
+} from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -19,13 +19,13 @@ import {
   type ReconcileContext,
   type Reconciler,
   type Result,
-} from '../../controllers/framework/reconcile/reconciler.js';
-import { bind, updateStatus } from '../../controllers/framework/reconcile/writes.js';
-import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
-import { reservedRequestsOf } from '../resources.js';
-import { Placements } from './placements.js';
-import { selectNode } from './select-node.js';
-import { claimNamesOf, planClaims } from './volumes.js';
+} from '../../controllers/framework/reconcile/reconciler.ts';
+import { bind, updateStatus } from '../../controllers/framework/reconcile/writes.ts';
+import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
+import { reservedRequestsOf } from '../resources.ts';
+import { Placements } from './placements.ts';
+import { selectNode } from './select-node.ts';
+import { claimNamesOf, planClaims } from './volumes.ts';
 
 const schedulerName = 'default-scheduler';
 

@@ -5,10 +5,10 @@ import {
   isTolerated,
   matchesNodeAffinity,
   matchesNodeSelectorTerm,
-} from '../../controllers/framework/reconcile/node-matching.js';
-import { controllerOf, type Node } from '../../apiserver/kinds/objects.js';
-import { allocatableOf, desiredRequestsOf } from '../resources.js';
-import { hostPortsOf, increment, type Counts } from './placements.js';
+} from '../../controllers/framework/reconcile/node-matching.ts';
+import { controllerOf, type Node } from '../../apiserver/kinds/objects.ts';
+import { allocatableOf, desiredRequestsOf } from '../resources.ts';
+import { hostPortsOf, increment, type Counts } from './placements.ts';
 import {
   anyNode,
   firstFailure,
@@ -17,7 +17,7 @@ import {
   type Filter,
   type NodeCheck,
   type Score,
-} from './plugin.js';
+} from './plugin.ts';
 import {
   existingAntiAffinity,
   podAffinity,
@@ -25,8 +25,8 @@ import {
   preferredPodAffinity,
   preferredTopologySpread,
   topologySpread,
-} from './topology.js';
-import { exclusiveClaims, volumeBinding, volumeZone } from './volumes.js';
+} from './topology.ts';
+import { exclusiveClaims, volumeBinding, volumeZone } from './volumes.ts';
 
 const cordonTaint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 

@@ -4,13 +4,13 @@ import type { CoreV1 } from '../../schemas/built-in-types.js';
 import {
   compileSelector,
   type ClusterView,
-} from '../../controllers/framework/reconcile/object-cache.js';
-import { isTerminating, type Node, type Pod } from '../../apiserver/kinds/objects.js';
+} from '../../controllers/framework/reconcile/object-cache.ts';
+import { isTerminating, type Node, type Pod } from '../../apiserver/kinds/objects.ts';
 import {
   findUntoleratedTaint,
   matchesNodeAffinity,
-} from '../../controllers/framework/reconcile/node-matching.js';
-import { increment, type Counts } from './placements.js';
+} from '../../controllers/framework/reconcile/node-matching.ts';
+import { increment, type Counts } from './placements.ts';
 import {
   anyNode,
   firstFailure,
@@ -18,7 +18,7 @@ import {
   type Attempt,
   type Filter,
   type Score,
-} from './plugin.js';
+} from './plugin.ts';
 
 type Term = CoreV1.PodAffinityTerm;
 type Constraint = CoreV1.TopologySpreadConstraint;

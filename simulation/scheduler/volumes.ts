@@ -4,11 +4,11 @@
 // Each `Filter` runs once per attempt. It returns undefined if it does not apply to the Pod, a
 // message if no Node can fit, or a function that checks one Node. That function returns the reason
 // why the Node does not fit, or undefined if it fits.
-import { compareQuantities } from '../../apiserver/apimachinery/quantity.js';
-import { matchesNodeSelector } from '../../controllers/framework/reconcile/node-matching.js';
-import { isTerminating, type Node, type Objects, type Pod } from '../../apiserver/kinds/objects.js';
-import { update, type Write } from '../../controllers/framework/reconcile/writes.js';
-import { findOwnerMismatch } from '../../controllers/volumes/ephemeral.js';
+import { compareQuantities } from '../../apiserver/apimachinery/quantity.ts';
+import { matchesNodeSelector } from '../../controllers/framework/reconcile/node-matching.ts';
+import { isTerminating, type Node, type Objects, type Pod } from '../../apiserver/kinds/objects.ts';
+import { update, type Write } from '../../controllers/framework/reconcile/writes.ts';
+import { findOwnerMismatch } from '../../controllers/volumes/ephemeral.ts';
 import {
   annotate,
   classOf,
@@ -20,8 +20,8 @@ import {
   selectedNodeAnnotation,
   type Claim,
   type Volume,
-} from '../../controllers/volumes/matching.js';
-import { anyNode, firstFailure, rejectUnless, type Attempt, type Filter } from './plugin.js';
+} from '../../controllers/volumes/matching.ts';
+import { anyNode, firstFailure, rejectUnless, type Attempt, type Filter } from './plugin.ts';
 
 export const claimNamesOf = ({ metadata, spec }: Pod): string[] =>
   (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) =>

@@ -8,9 +8,9 @@ import {
   linkToPlayground,
   rewriteLinks,
   toSitePage,
-} from './markdown.js';
-import { searchOptions } from './search.js';
-import { readSidebar } from './sidebar.js';
+} from './markdown.ts';
+import { searchOptions } from './search.ts';
+import { readSidebar } from './sidebar.ts';
 
 const basePath = (process.env['SITE_BASE_PATH'] ?? '').replace(/\/$/, '');
 const sourceUrl = process.env['SITE_SOURCE_URL'];

@@ -1,7 +1,7 @@
 // Tunes the search. VitePress sends these functions to the browser as source text, so each that runs
 // there must contain everything that it uses.
 import type { DefaultTheme } from 'vitepress';
-import { keywords } from './keywords.js';
+import { keywords } from './keywords.ts';
 
 /** Splits at symbols too, as in `--data-dir=DIR`, and drops HTML entities and contractions. */
 function tokenize(text: string): string[] {

@@ -1,15 +1,15 @@
 // Implements AuthAdmin on one member. Changes go through the Raft log, and reads are linearizable
 // reads of the local state. Passwords are hashed and verified here, so they never reach the log.
-import { StoreError } from '../errors.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { Revision } from '../kv.js';
-import type { AuthAdmin, Caller, KeyPermission } from '../member-api.js';
-import type { AuthStore } from './auth-store.js';
-import type { AuthChange, AuthCommand, AuthResult } from './command.js';
-import { verifyJwtCaller, signToken } from './jwt-tokens.js';
-import { hashPassword, isBcryptHash, verifyPassword } from './passwords.js';
-import { generateTokenLetters, tokenIndex } from './simple-tokens.js';
-import type { TokenOption } from './token-option.js';
+import { StoreError } from '../errors.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { Revision } from '../kv.ts';
+import type { AuthAdmin, Caller, KeyPermission } from '../member-api.ts';
+import type { AuthStore } from './auth-store.ts';
+import type { AuthChange, AuthCommand, AuthResult } from './command.ts';
+import { verifyJwtCaller, signToken } from './jwt-tokens.ts';
+import { hashPassword, isBcryptHash, verifyPassword } from './passwords.ts';
+import { generateTokenLetters, tokenIndex } from './simple-tokens.ts';
+import type { TokenOption } from './token-option.ts';
 
 export interface AuthAdminDeps {
   /** Returns the current AuthStore. Installing a snapshot from the leader replaces it. */

@@ -1,11 +1,11 @@
 // Validates and applies changes to users and roles, with checks in the same order as etcd. A change
 // that throws has no effect. Every effective change except `enable` increments the auth revision.
 import assert from 'node:assert/strict';
-import { StoreError } from '../errors.js';
-import type { KeyRange } from '../kv.js';
-import type { KeyPermission } from '../member-api.js';
-import { compareNames, hasRootRole, rootName, type UsersAndRoles } from './users-and-roles.js';
-import type { AuthChange } from './command.js';
+import { StoreError } from '../errors.ts';
+import type { KeyRange } from '../kv.ts';
+import type { KeyPermission } from '../member-api.ts';
+import { compareNames, hasRootRole, rootName, type UsersAndRoles } from './users-and-roles.ts';
+import type { AuthChange } from './command.ts';
 
 export type UserOrRoleChange = Exclude<AuthChange, { readonly action: 'authenticate' }>;
 

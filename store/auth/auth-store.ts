@@ -1,17 +1,17 @@
 // The replicated authentication and authorization state. Changes arrive through the Raft log and
 // have the same result on every member. See permission-checks.ts for the permissions that each key
 // or lease operation requires.
-import { StoreError } from '../errors.js';
-import type { KeyRange } from '../kv.js';
-import type { Caller, KeyPermission } from '../member-api.js';
-import type { Backend } from '../backend/backend.js';
-import type { WriteBuffer } from '../backend/write-buffer.js';
-import { applyAuthChange, type UserOrRoleChange } from './apply-auth-change.js';
-import { UsersAndRoles, hasRootRole, rootName } from './users-and-roles.js';
-import type { AuthChange, AuthResult } from './command.js';
-import { isAllowed, mergePermissions, type Access, type MergedPermissions } from './permissions.js';
-import type { StoredUser } from './codec.js';
-import type { SimpleTokens } from './simple-tokens.js';
+import { StoreError } from '../errors.ts';
+import type { KeyRange } from '../kv.ts';
+import type { Caller, KeyPermission } from '../member-api.ts';
+import type { Backend } from '../backend/backend.ts';
+import type { WriteBuffer } from '../backend/write-buffer.ts';
+import { applyAuthChange, type UserOrRoleChange } from './apply-auth-change.ts';
+import { UsersAndRoles, hasRootRole, rootName } from './users-and-roles.ts';
+import type { AuthChange, AuthResult } from './command.ts';
+import { isAllowed, mergePermissions, type Access, type MergedPermissions } from './permissions.ts';
+import type { StoredUser } from './codec.ts';
+import type { SimpleTokens } from './simple-tokens.ts';
 
 /** The permission that etcd reports for the root role, regardless of what is stored. */
 const rootPermission: KeyPermission = {

@@ -2,9 +2,9 @@
 // in order, zero values omitted, and an empty options message retained. Backups depend on these
 // exact bytes.
 import assert from 'node:assert/strict';
-import { decodeWireString, WireReader } from '../../runtime/protobuf/wire-reader.js';
-import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
-import type { KeyPermission } from '../member-api.js';
+import { decodeWireString, WireReader } from '../../runtime/protobuf/wire-reader.ts';
+import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.ts';
+import type { KeyPermission } from '../member-api.ts';
 
 export interface StoredUser {
   readonly name: string;

@@ -1,6 +1,6 @@
 // The auth commands stored in the Raft log. They never contain a plaintext password. All random
 // values (hash salts, token prefixes) are generated before proposing, so applying is deterministic.
-import type { Caller, KeyPermission } from '../member-api.js';
+import type { Caller, KeyPermission } from '../member-api.ts';
 
 export type AuthChange =
   | { readonly action: 'enable' }

@@ -1,11 +1,11 @@
 // Signs and verifies JWTs with etcd's claims: `username`, `revision` (the auth revision at issue
 // time) and `exp`. They need no shared state and survive a restart. After any change to users or
 // roles, using one fails with 'auth-old-revision'.
-import type { Clock } from '../../runtime/time/clock.js';
-import { loadJose } from '../../runtime/process/jose.js';
-import { StoreError } from '../errors.js';
-import type { Caller } from '../member-api.js';
-import type { JwtOption } from './token-option.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { loadJose } from '../../runtime/process/jose.ts';
+import { StoreError } from '../errors.ts';
+import type { Caller } from '../member-api.ts';
+import type { JwtOption } from './token-option.ts';
 
 /** @throws StoreError 'auth-failed' if no signing key is configured. */
 export async function signToken(

@@ -1,7 +1,7 @@
 // Hashes and verifies passwords with bcrypt. bcryptjs yields to the event loop while it works. A
 // login at cost 10 takes about 50 ms of CPU time.
 import { compare, genSalt, hash } from 'bcryptjs';
-import { StoreError } from '../errors.js';
+import { StoreError } from '../errors.ts';
 
 export const defaultBcryptCost = 10;
 const minCost = 4;

@@ -4,10 +4,10 @@
 //
 // Every function throws StoreError ('user-empty', 'auth-old-revision' or 'permission-denied') on
 // failure. An operation without a caller is trusted.
-import type { DeleteOp, Op, PutOp, Txn } from '../kv.js';
-import type { Caller } from '../member-api.js';
-import { stringToKey } from '../backend/sorted-map.js';
-import type { AuthStore } from './auth-store.js';
+import type { DeleteOp, Op, PutOp, Txn } from '../kv.ts';
+import type { Caller } from '../member-api.ts';
+import { stringToKey } from '../backend/sorted-map.ts';
+import type { AuthStore } from './auth-store.ts';
 
 /** Returns a lease's keys as latin1 strings (see sorted-map.ts), or none if it does not exist. */
 export type LeaseKeys = (lease: bigint) => readonly string[];

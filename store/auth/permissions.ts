@@ -1,8 +1,8 @@
 // Merges the permissions of a user's roles into sorted read and write ranges. The ranges neither
 // overlap nor touch, so a request is allowed exactly when a single range contains all of it.
-import type { KeyRange } from '../kv.js';
-import type { KeyPermission } from '../member-api.js';
-import { compareKeys, toStringRange, laterEnd, type StringRange } from '../backend/sorted-map.js';
+import type { KeyRange } from '../kv.ts';
+import type { KeyPermission } from '../member-api.ts';
+import { compareKeys, toStringRange, laterEnd, type StringRange } from '../backend/sorted-map.ts';
 
 export type Access = 'read' | 'write';
 

@@ -1,7 +1,7 @@
 // etcd's simple tokens: 16 letters, a dot and the log index of the login. Every member learns a
 // token by applying that entry and expires it by its own clock, and a restart discards all tokens.
 // Tokens are therefore not replicated state, and no apply result may depend on them.
-import type { Clock } from '../../runtime/time/clock.js';
+import type { Clock } from '../../runtime/time/clock.ts';
 
 /** The default of etcd's --auth-token-ttl. */
 export const defaultSimpleTokenTtlMs = 300_000;

@@ -1,8 +1,8 @@
 // Parses --auth-token in etcd's format: `simple`, or
 // `jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m`.
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
-import { maxSettingsBytes, readInputFile } from '../../runtime/files/read-input.js';
-import { isSameKey } from '../../runtime/collections/is-same-key.js';
+import { maxSettingsBytes, readInputFile } from '../../runtime/files/read-input.ts';
+import { isSameKey } from '../../runtime/collections/is-same-key.ts';
 
 export interface JwtOption {
   readonly type: 'jwt';

@@ -1,10 +1,10 @@
 // Holds users, roles, the auth-enabled flag and the auth revision, and writes every change to
 // etcd's three auth buckets. Changes are validated by applyAuthChange, not here.
-import { StoreError } from '../errors.js';
-import type { KeyPermission } from '../member-api.js';
-import { encodeCounter, readCounter, type Backend } from '../backend/backend.js';
-import type { WriteBuffer } from '../backend/write-buffer.js';
-import { decodeRole, decodeUser, encodeRole, encodeUser, type StoredUser } from './codec.js';
+import { StoreError } from '../errors.ts';
+import type { KeyPermission } from '../member-api.ts';
+import { encodeCounter, readCounter, type Backend } from '../backend/backend.ts';
+import type { WriteBuffer } from '../backend/write-buffer.ts';
+import { decodeRole, decodeUser, encodeRole, encodeUser, type StoredUser } from './codec.ts';
 
 /** The name of both the superuser and the superuser role. */
 export const rootName = 'root';

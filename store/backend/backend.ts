@@ -2,9 +2,9 @@
 // maps, named after etcd's buckets, that change only through atomic commits. When commit()
 // resolves, all of its writes are on disk. After a crash, either all or none of them are.
 import assert from 'node:assert/strict';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { stringToKey, keyToString, sortedMap, type SortedMap } from './sorted-map.js';
-import { AddressSpaceError } from './address-space.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { stringToKey, keyToString, sortedMap, type SortedMap } from './sorted-map.ts';
+import { AddressSpaceError } from './address-space.ts';
 
 export const bucketNames = [
   'key',

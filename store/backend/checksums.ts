@@ -8,9 +8,9 @@
 // than its last commit, if a release without checksums wrote to it. Such a record says nothing.
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
-import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
-import { bucketNames, encodeCounter, type BackendView, type BucketName } from './backend.js';
-import { bytesSavedBy } from './compressed-value.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
+import { bucketNames, encodeCounter, type BackendView, type BucketName } from './backend.ts';
+import { bytesSavedBy } from './compressed-value.ts';
 
 /** The record's key in LMDB's main tree. */
 export const checksumsKey = Buffer.from('checksums');

@@ -13,7 +13,7 @@ import {
   type Backend,
   type BackendView,
   type BackendWrite,
-} from './backend.js';
+} from './backend.ts';
 
 const markerKey = Buffer.from('revisionAhead');
 

@@ -10,8 +10,8 @@
 // the bytes and returns those of an earlier read.
 import { Buffer } from 'node:buffer';
 import { constants, crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { decodeKeyValue, encodeKeyValue } from '../state/codec.js';
-import type { BucketName, Outline } from './backend.js';
+import { decodeKeyValue, encodeKeyValue } from '../state/codec.ts';
+import type { BucketName, Outline } from './backend.ts';
 
 const magic = 0x74_73_7a_ff;
 const header = { bytes: 16, magic: 0, crc: 4, recordBytes: 8, outlineBytes: 12 } as const;

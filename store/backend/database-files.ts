@@ -6,7 +6,7 @@
 // generations are deleted once they are closed, and the next start restores the name `db`.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { syncPath } from '../../runtime/files/sync-path.js';
+import { syncPath } from '../../runtime/files/sync-path.ts';
 
 /** The file system operations of a replacement. Tests inject them to crash between two steps. */
 export interface FileSteps {

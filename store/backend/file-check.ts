@@ -1,10 +1,10 @@
 // Checks the database file before LMDB maps it. LMDB trusts the file, so a truncated or damaged one
 // kills the process with a signal and no message. A rejected file is certainly damaged.
 import fs from 'node:fs';
-import { BackendDamagedError } from '../recovery-advice.js';
-import { Checksums } from './checksums.js';
-import { buildOtherMetaPage, pageSizes, readMetaPages } from './meta-pages.js';
-import { PageCheck } from './page-check.js';
+import { BackendDamagedError } from '../recovery-advice.ts';
+import { Checksums } from './checksums.ts';
+import { buildOtherMetaPage, pageSizes, readMetaPages } from './meta-pages.ts';
+import { PageCheck } from './page-check.ts';
 
 /** The layout of the file is known only for these 64-bit little-endian architectures. */
 const knownArchitectures: readonly string[] = ['x64', 'arm64'];

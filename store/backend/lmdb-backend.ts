@@ -3,11 +3,11 @@
 // commits wait. After a crash at any step, the database is either the old file or the copy, and
 // both hold the same data. Defragmentation also converts a database of an earlier format.
 import { join } from 'node:path';
-import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
-import { lmdbOpener, type LmdbFile, type LmdbFileOptions } from './lmdb-file.js';
-import { syncPath } from '../../runtime/files/sync-path.js';
-import { ensureDirectory } from '../data-dir.js';
-import { checkBackendFile, clearUnfinishedFile, repairMetaPage } from './file-check.js';
+import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.ts';
+import { lmdbOpener, type LmdbFile, type LmdbFileOptions } from './lmdb-file.ts';
+import { syncPath } from '../../runtime/files/sync-path.ts';
+import { ensureDirectory } from '../data-dir.ts';
+import { checkBackendFile, clearUnfinishedFile, repairMetaPage } from './file-check.ts';
 import {
   bucketNames,
   commitFailure,
@@ -17,8 +17,8 @@ import {
   type BackendView,
   type BackendWrite,
   type Outline,
-} from './backend.js';
-import { currentFormat, type FormatVersion, type StorageFormat } from './storage-format.js';
+} from './backend.ts';
+import { currentFormat, type FormatVersion, type StorageFormat } from './storage-format.ts';
 
 export interface LmdbOptions extends Pick<LmdbFileOptions, 'onLostValue'> {
   /** Whether a commit waits for fsync. Defaults to true. */

@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer';
 import { appendFileSync, chmodSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers';
 import type { Database, RootDatabase, Transaction } from 'lmdb';
-import { requireAddressSpace } from './address-space.js';
+import { requireAddressSpace } from './address-space.ts';
 import {
   bucketNames,
   spareBytes,
@@ -14,14 +14,14 @@ import {
   type BucketEntry,
   type BucketName,
   type Outline,
-} from './backend.js';
-import { Checksums, checksumsKey } from './checksums.js';
-import { compressValue, decompressValue, readOutline } from './compressed-value.js';
-import { keyToString } from './sorted-map.js';
-import { currentFormat, type FormatVersion } from './storage-format.js';
-import { storedKey } from './stored-key.js';
-import { DataDirError, describeError } from '../data-dir.js';
-import { BackendDamagedError } from '../recovery-advice.js';
+} from './backend.ts';
+import { Checksums, checksumsKey } from './checksums.ts';
+import { compressValue, decompressValue, readOutline } from './compressed-value.ts';
+import { keyToString } from './sorted-map.ts';
+import { currentFormat, type FormatVersion } from './storage-format.ts';
+import { storedKey } from './stored-key.ts';
+import { DataDirError, describeError } from '../data-dir.ts';
+import { BackendDamagedError } from '../recovery-advice.ts';
 
 type Bucket = Database<Uint8Array, Uint8Array>;
 

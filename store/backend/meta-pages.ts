@@ -3,7 +3,7 @@
 // the `lmdb` npm package, on a 64-bit little-endian machine.
 import { Buffer } from 'node:buffer';
 import { readSync } from 'node:fs';
-import { readNumber, treeRecord } from './page-check.js';
+import { readNumber, treeRecord } from './page-check.ts';
 
 const metaBytes = 168;
 const offset = {

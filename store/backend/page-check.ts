@@ -12,9 +12,9 @@
 // in `writeHazard`, so that the data can still be read.
 import { Buffer } from 'node:buffer';
 import { readSync } from 'node:fs';
-import { BackendDamagedError } from '../recovery-advice.js';
-import { bucketNames } from './backend.js';
-import { Checksums, checksumsKey } from './checksums.js';
+import { BackendDamagedError } from '../recovery-advice.ts';
+import { bucketNames } from './backend.ts';
+import { Checksums, checksumsKey } from './checksums.ts';
 
 /** MDB_page_header. The offsets of the nodes follow it, and count from its end. */
 const header = { bytes: 24, number: 0, transaction: 8, flags: 18, lower: 20, upper: 22 } as const;

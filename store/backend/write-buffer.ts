@@ -3,15 +3,15 @@
 // always holds the state after some entry. A failed commit is permanent, because the disk can no
 // longer be trusted: every later use throws its error.
 import assert from 'node:assert/strict';
-import type { Clock } from '../../runtime/time/clock.js';
+import type { Clock } from '../../runtime/time/clock.ts';
 import {
   commitFailure,
   encodeCounter,
   type BucketName,
   type Backend,
   type BackendWrite,
-} from './backend.js';
-import { commitInChunks } from './chunked-commit.js';
+} from './backend.ts';
+import { commitInChunks } from './chunked-commit.ts';
 
 export interface AppliedPosition {
   readonly index: number;

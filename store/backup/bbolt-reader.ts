@@ -1,7 +1,7 @@
 // Reads an untrusted bbolt file in key order. Every offset and length is bounds-checked, no page is
 // visited twice, and keys that are out of order are an error. Memory use is one page per tree level
 // plus one bit per page of the file.
-import type { BucketEntry } from '../backend/backend.js';
+import type { BucketEntry } from '../backend/backend.ts';
 import {
   bucketFlag,
   bucketHeaderBytes,
@@ -15,9 +15,9 @@ import {
   readPageHeader,
   type Meta,
   type PageHeader,
-} from './bbolt-format.js';
-import type { ByteSource } from './byte-source.js';
-import { BackupDamagedError } from './errors.js';
+} from './bbolt-format.ts';
+import type { ByteSource } from './byte-source.ts';
+import { BackupDamagedError } from './errors.ts';
 
 export interface BboltFile {
   readonly meta: Meta;

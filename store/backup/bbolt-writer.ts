@@ -6,7 +6,7 @@
 //   meta | meta | empty freelist | leaves and branches of each bucket | root bucket
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
-import type { BucketEntry } from '../backend/backend.js';
+import type { BucketEntry } from '../backend/backend.ts';
 import {
   bucketFlag,
   bucketHeaderBytes,
@@ -17,8 +17,8 @@ import {
   pageFlag,
   pageHeaderBytes,
   writePageHeader,
-} from './bbolt-format.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+} from './bbolt-format.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 export interface BucketSource {
   readonly name: string;

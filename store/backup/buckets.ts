@@ -1,14 +1,14 @@
 // Decodes and validates the entries of etcd's buckets in a backup.
 import { Buffer } from 'node:buffer';
-import { parseRevisionKey } from '../state/mvcc/revision.js';
-import { readCounter, type BucketName, type BucketEntry } from '../backend/backend.js';
-import { indexKey, termKey } from '../backend/write-buffer.js';
-import { decodeMember } from '../state/members.js';
-import type { MemberInfo } from '../member-api.js';
-import type { Membership } from '../consensus/raft/message.js';
-import { decodeRole, decodeUser } from '../auth/codec.js';
-import { decodeAlarm, decodeKeyValue, decodeLease } from '../state/codec.js';
-import { BackupDamagedError } from './errors.js';
+import { parseRevisionKey } from '../state/mvcc/revision.ts';
+import { readCounter, type BucketName, type BucketEntry } from '../backend/backend.ts';
+import { indexKey, termKey } from '../backend/write-buffer.ts';
+import { decodeMember } from '../state/members.ts';
+import type { MemberInfo } from '../member-api.ts';
+import type { Membership } from '../consensus/raft/message.ts';
+import { decodeRole, decodeUser } from '../auth/codec.ts';
+import { decodeAlarm, decodeKeyValue, decodeLease } from '../state/codec.ts';
+import { BackupDamagedError } from './errors.ts';
 
 export const metaKey = {
   index: indexKey,

@@ -1,6 +1,6 @@
 // Random access to a file or an in-memory buffer.
 import fs from 'node:fs';
-import { BackupDamagedError, BackupRejectedError } from './errors.js';
+import { BackupDamagedError, BackupRejectedError } from './errors.ts';
 
 export interface ByteSource {
   /** Used in error messages. */

@@ -5,11 +5,11 @@ import fs from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { BackupRejectedError } from './errors.js';
-import { checkBackendFile } from '../backend/file-check.js';
-import { openLmdbBackend } from '../backend/lmdb-backend.js';
-import type { Backend } from '../backend/backend.js';
-import { decodeKeyValue } from '../state/codec.js';
+import { BackupRejectedError } from './errors.ts';
+import { checkBackendFile } from '../backend/file-check.ts';
+import { openLmdbBackend } from '../backend/lmdb-backend.ts';
+import type { Backend } from '../backend/backend.ts';
+import { decodeKeyValue } from '../state/codec.ts';
 
 interface CopyWarnings {
   /** Called if the file is damaged but can still be read. */

@@ -2,9 +2,9 @@
 // a file has a digest if its size is 32 more than a multiple of 512. The `db` file of a data
 // directory has none.
 import { createHash } from 'node:crypto';
-import { truncateSource, type ByteSource } from './byte-source.js';
-import { BackupDamagedError, BackupRejectedError } from './errors.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { truncateSource, type ByteSource } from './byte-source.ts';
+import { BackupDamagedError, BackupRejectedError } from './errors.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 export const digestBytes = 32;
 const minPageBytes = 512;

@@ -1,11 +1,11 @@
 // Copies the buckets of a backup into a member's backend, except for the original cluster's
 // membership and Raft log position. Entries are committed in batches, so memory use does not depend
 // on the file size.
-import { historyIdKey, historyIdWrite, partialHistoryId } from '../state/history-id.js';
-import { memberWrite } from '../state/members.js';
-import { encodeRevisionKey } from '../state/mvcc/revision.js';
-import type { MemberInfo } from '../member-api.js';
-import { confStateWrite } from '../consensus/conf-state.js';
+import { historyIdKey, historyIdWrite, partialHistoryId } from '../state/history-id.ts';
+import { memberWrite } from '../state/members.ts';
+import { encodeRevisionKey } from '../state/mvcc/revision.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { confStateWrite } from '../consensus/conf-state.ts';
 import {
   encodeCounter,
   bucketNames,
@@ -13,10 +13,10 @@ import {
   type BucketEntry,
   type Backend,
   type BackendWrite,
-} from '../backend/backend.js';
-import { validateEntry, membershipOf, metaKey, revisionImpliedBy } from './buckets.js';
-import { BackupDamagedError } from './errors.js';
-import { sealedKeysBucketName } from './sealed-keys.js';
+} from '../backend/backend.ts';
+import { validateEntry, membershipOf, metaKey, revisionImpliedBy } from './buckets.ts';
+import { BackupDamagedError } from './errors.ts';
+import { sealedKeysBucketName } from './sealed-keys.ts';
 
 /** The contents of a bbolt file or of a member's database. */
 export interface Buckets {

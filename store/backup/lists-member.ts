@@ -1,8 +1,8 @@
 // Tells whether a snapshot is from a member's cluster. A join and a recovery give it a new ID.
-import { openBbolt } from './bbolt-reader.js';
-import { readMemberEntry } from './buckets.js';
-import { openFile } from './byte-source.js';
-import { withoutDigest } from './digest.js';
+import { openBbolt } from './bbolt-reader.ts';
+import { readMemberEntry } from './buckets.ts';
+import { openFile } from './byte-source.ts';
+import { withoutDigest } from './digest.ts';
 
 /** Reads only a few pages. A file that cannot be read is no backup, so the result is then false. */
 export function listsMember(path: string, memberId: bigint): boolean {

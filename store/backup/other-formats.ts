@@ -1,9 +1,9 @@
 // Recognizes the files that are mistaken for a snapshot, so that they are not called damaged.
-import { defaultPageBytes, resemblesBbolt } from './bbolt-format.js';
-import { openBbolt } from './bbolt-reader.js';
-import type { ByteSource } from './byte-source.js';
-import { hasDigest } from './digest.js';
-import { BackupDamagedError, BackupRejectedError } from './errors.js';
+import { defaultPageBytes, resemblesBbolt } from './bbolt-format.ts';
+import { openBbolt } from './bbolt-reader.ts';
+import type { ByteSource } from './byte-source.ts';
+import { hasDigest } from './digest.ts';
+import { BackupDamagedError, BackupRejectedError } from './errors.ts';
 
 export const readHeader = (source: ByteSource): Buffer =>
   source.read(0, Math.min(source.sizeBytes, 2 * defaultPageBytes));

@@ -1,13 +1,13 @@
 // Reads the database file of a stopped member, so that it can be restored like a snapshot.
 import { join, resolve } from 'node:path';
-import { bucketNames, type BucketName } from '../backend/backend.js';
-import { committedEntries } from '../backend/chunked-commit.js';
-import { hasLmdbHeader } from '../backend/meta-pages.js';
-import { readApplied } from '../state/state.js';
-import { BackupRejectedError } from './errors.js';
-import { copyOwnBackend } from './copy-own-backend.js';
-import type { ByteSource } from './byte-source.js';
-import type { Buckets } from './import-buckets.js';
+import { bucketNames, type BucketName } from '../backend/backend.ts';
+import { committedEntries } from '../backend/chunked-commit.ts';
+import { hasLmdbHeader } from '../backend/meta-pages.ts';
+import { readApplied } from '../state/state.ts';
+import { BackupRejectedError } from './errors.ts';
+import { copyOwnBackend } from './copy-own-backend.ts';
+import type { ByteSource } from './byte-source.ts';
+import type { Buckets } from './import-buckets.ts';
 
 export const isOwnDatabase = (source: ByteSource): boolean =>
   hasLmdbHeader(source.read(0, Math.min(source.sizeBytes, 512)));

@@ -4,32 +4,32 @@
 // the membership, and the log starts after it.
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
-import { systemClock } from '../../runtime/time/clock.js';
-import { gitIgnoreName } from '../../runtime/files/git-ignore.js';
-import { isLockFile } from '../data-dir.js';
-import { isStagingName, replaceMemberDir, withDataDirLock } from '../replace-member-dir.js';
-import type { MemberInfo } from '../member-api.js';
-import { computeClusterId, computeMemberId } from '../consensus/identity.js';
-import { bootstrapPosition } from '../consensus/open-replica.js';
-import type { Backend } from '../backend/backend.js';
-import { openLmdbBackend } from '../backend/lmdb-backend.js';
-import { nodeDisk, type WalDisk } from '../consensus/wal/disk.js';
-import { Wal, type WalOptions } from '../consensus/wal/wal.js';
-import type { LogIdentity } from '../consensus/wal/record.js';
-import type { HardState } from '../consensus/raft/message.js';
-import { openBbolt } from './bbolt-reader.js';
-import { openFile, type ByteSource } from './byte-source.js';
-import { BackupRejectedError } from './errors.js';
-import { withoutDigest, checkDigest, hasDigest } from './digest.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { gitIgnoreName } from '../../runtime/files/git-ignore.ts';
+import { isLockFile } from '../data-dir.ts';
+import { isStagingName, replaceMemberDir, withDataDirLock } from '../replace-member-dir.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { computeClusterId, computeMemberId } from '../consensus/identity.ts';
+import { bootstrapPosition } from '../consensus/open-replica.ts';
+import type { Backend } from '../backend/backend.ts';
+import { openLmdbBackend } from '../backend/lmdb-backend.ts';
+import { nodeDisk, type WalDisk } from '../consensus/wal/disk.ts';
+import { Wal, type WalOptions } from '../consensus/wal/wal.ts';
+import type { LogIdentity } from '../consensus/wal/record.ts';
+import type { HardState } from '../consensus/raft/message.ts';
+import { openBbolt } from './bbolt-reader.ts';
+import { openFile, type ByteSource } from './byte-source.ts';
+import { BackupRejectedError } from './errors.ts';
+import { withoutDigest, checkDigest, hasDigest } from './digest.ts';
 import {
   importBuckets,
   type Buckets,
   type ImportBucketsResult,
   type ImportBucketsOptions,
-} from './import-buckets.js';
-import { membershipOf } from './buckets.js';
-import { rejectOtherFormat } from './other-formats.js';
-import { isOwnDatabase, withOwnDatabase } from './own-database.js';
+} from './import-buckets.ts';
+import { membershipOf } from './buckets.ts';
+import { rejectOtherFormat } from './other-formats.ts';
+import { isOwnDatabase, withOwnDatabase } from './own-database.ts';
 
 export interface RestoreOptions {
   readonly file: string;

@@ -1,14 +1,14 @@
 // Saves a snapshot in etcdctl's format: the database followed by its SHA-256.
 import { createHash } from 'node:crypto';
-import type { NodeSnapshot } from '../member-api.js';
-import { privateMode } from '../../runtime/files/protect-secret.js';
-import { replaceFile } from '../../runtime/files/replace-file.js';
-import { writeOutput } from '../../runtime/files/write-output.js';
-import { resemblesBbolt } from './bbolt-format.js';
-import { openFile } from './byte-source.js';
-import { BackupDamagedError } from './errors.js';
-import { checkDigest, digestBytes, hasWholePages } from './digest.js';
-import { readHeader } from './other-formats.js';
+import type { NodeSnapshot } from '../member-api.ts';
+import { privateMode } from '../../runtime/files/protect-secret.ts';
+import { replaceFile } from '../../runtime/files/replace-file.ts';
+import { writeOutput } from '../../runtime/files/write-output.ts';
+import { resemblesBbolt } from './bbolt-format.ts';
+import { openFile } from './byte-source.ts';
+import { BackupDamagedError } from './errors.ts';
+import { checkDigest, digestBytes, hasWholePages } from './digest.ts';
+import { readHeader } from './other-formats.ts';
 
 export interface SaveResult {
   /** The file size, including the digest. */

@@ -1,6 +1,6 @@
 // Prometheus metrics for scheduled snapshots.
-import { metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
-import type { ScheduleStatus } from './schedule.js';
+import { metric, type MetricFamily } from '../../runtime/metrics/metrics.ts';
+import type { ScheduleStatus } from './schedule.ts';
 
 export function scheduleMetrics(status: ScheduleStatus): readonly MetricFamily[] {
   const { lastSuccessMs = 0, lastRevision = 0, lastSizeBytes = 0, failures } = status;

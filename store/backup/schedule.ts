@@ -1,13 +1,13 @@
 // Saves a snapshot to a directory at a fixed interval. Old files are deleted only after a new one
 // is complete, and a failed attempt is retried within a minute. After a restart, the schedule
 // continues from the member's own newest file. snapshot-directory.ts decides which files those are.
-import type { Clock } from '../../runtime/time/clock.js';
-import { ensureDirectory } from '../data-dir.js';
-import type { NodeSnapshot } from '../member-api.js';
-import { saveSnapshot, type SaveResult } from './save.js';
-import type { SnapshotDirectory, SnapshotFile } from './snapshot-directory.js';
-import type { SnapshotSpace } from './snapshot-space.js';
-import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { ensureDirectory } from '../data-dir.ts';
+import type { NodeSnapshot } from '../member-api.ts';
+import { saveSnapshot, type SaveResult } from './save.ts';
+import type { SnapshotDirectory, SnapshotFile } from './snapshot-directory.ts';
+import type { SnapshotSpace } from './snapshot-space.ts';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
 
 export interface SnapshotSchedule {
   readonly intervalMs: number;

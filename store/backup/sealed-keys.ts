@@ -1,8 +1,8 @@
 // The bucket in which a snapshot carries its server's keys. The store treats them as opaque text.
 // etcd ignores a bucket that it does not know, so its tools still read the file.
 import { Buffer } from 'node:buffer';
-import type { BboltFile } from './bbolt-reader.js';
-import type { BucketSource } from './bbolt-writer.js';
+import type { BboltFile } from './bbolt-reader.ts';
+import type { BucketSource } from './bbolt-writer.ts';
 
 export interface SealedKeys {
   /** Names the recovery key that opens `ciphertext`. */

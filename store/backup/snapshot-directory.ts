@@ -7,7 +7,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
-import { partSuffix } from '../../runtime/files/replace-file.js';
+import { partSuffix } from '../../runtime/files/replace-file.ts';
 
 export interface SnapshotFile {
   readonly path: string;

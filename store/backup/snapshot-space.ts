@@ -3,10 +3,10 @@
 // recovery needs, and a reserve. When that space runs short, the member deletes its older snapshots.
 import { statfsSync, statSync, type StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { formatBytes } from '../../runtime/text/format-bytes.js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import type { SnapshotDirectory, SnapshotFile } from './snapshot-directory.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { formatBytes } from '../../runtime/text/format-bytes.ts';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import type { SnapshotDirectory, SnapshotFile } from './snapshot-directory.ts';
 
 /** The space for the store's next writes, or a tenth of a small disk. */
 const maxReservedBytes = 64 * 2 ** 20;

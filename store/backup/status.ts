@@ -1,19 +1,19 @@
 // Computes the statistics that `snapshot status` prints, in the same way as etcdutl.
 import { Buffer } from 'node:buffer';
-import { crc32c } from '../backend/crc32c.js';
-import { keyToString } from '../backend/sorted-map.js';
-import type { BucketEntry } from '../backend/backend.js';
-import { parseRevisionKey } from '../state/mvcc/revision.js';
-import { decodeKeyValue } from '../state/codec.js';
-import { openBbolt } from './bbolt-reader.js';
-import { openFile, type ByteSource } from './byte-source.js';
-import { BackupDamagedError, BackupRejectedError } from './errors.js';
-import { isOwnDatabase } from './own-database.js';
-import { checkDigest, hasDigest, withoutDigest } from './digest.js';
-import { metaKey } from './buckets.js';
-import { rejectOtherFormat } from './other-formats.js';
-import { readSealedKeys } from './sealed-keys.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { crc32c } from '../backend/crc32c.ts';
+import { keyToString } from '../backend/sorted-map.ts';
+import type { BucketEntry } from '../backend/backend.ts';
+import { parseRevisionKey } from '../state/mvcc/revision.ts';
+import { decodeKeyValue } from '../state/codec.ts';
+import { openBbolt } from './bbolt-reader.ts';
+import { openFile, type ByteSource } from './byte-source.ts';
+import { BackupDamagedError, BackupRejectedError } from './errors.ts';
+import { isOwnDatabase } from './own-database.ts';
+import { checkDigest, hasDigest, withoutDigest } from './digest.ts';
+import { metaKey } from './buckets.ts';
+import { rejectOtherFormat } from './other-formats.ts';
+import { readSealedKeys } from './sealed-keys.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 export interface BackupStatus {
   /** CRC-32C over the names, keys and values of all buckets. */

@@ -3,27 +3,27 @@
 // reads: the ConfState and the storage version. One read transaction is walked twice, to lay out
 // the pages and then to write them, so the size is known in advance without a temporary file.
 import { Buffer } from 'node:buffer';
-import { decodeRole, decodeUser } from '../auth/codec.js';
-import type { NodeSnapshot } from '../member-api.js';
-import { historyIdKey } from '../state/history-id.js';
-import { isShortenedKey, storedKey } from '../backend/stored-key.js';
+import { decodeRole, decodeUser } from '../auth/codec.ts';
+import type { NodeSnapshot } from '../member-api.ts';
+import { historyIdKey } from '../state/history-id.ts';
+import { isShortenedKey, storedKey } from '../backend/stored-key.ts';
 import {
   bucketNames,
   type BucketName,
   type BucketEntry,
   type BackendView,
-} from '../backend/backend.js';
-import { encodeFile, planFile, type BucketSource, type FilePlan } from './bbolt-writer.js';
-import { maxBboltKeyBytes } from './bbolt-format.js';
-import { confStateWrite } from '../consensus/conf-state.js';
+} from '../backend/backend.ts';
+import { encodeFile, planFile, type BucketSource, type FilePlan } from './bbolt-writer.ts';
+import { maxBboltKeyBytes } from './bbolt-format.ts';
+import { confStateWrite } from '../consensus/conf-state.ts';
 import {
   membershipOf,
   readMemberEntry,
   metaKey,
   revisionImpliedBy,
   storageVersion,
-} from './buckets.js';
-import { sealedKeysBucket, type SealedKeys, type SealKeys } from './sealed-keys.js';
+} from './buckets.ts';
+import { sealedKeysBucket, type SealedKeys, type SealKeys } from './sealed-keys.ts';
 
 export interface WriteBackupOptions {
   readonly sealKeys?: SealKeys | undefined;

@@ -5,17 +5,17 @@
 // One entry, such as a delete of a million keys, may span many event-loop iterations. Later entries
 // wait for it, while the Raft core keeps running.
 import assert from 'node:assert/strict';
-import type { StateMachine } from '../state/state-machine.js';
-import { decodeConfChange } from './raft/membership.js';
-import type { Entry, Membership } from './raft/message.js';
-import type { Raft } from './raft/raft.js';
-import type { BackendWrite } from '../backend/backend.js';
-import type { Tracer } from '../trace.js';
-import type { ConfChanges } from './conf-changes.js';
-import { confStateWrite } from './conf-state.js';
-import type { Proposals } from './proposals.js';
-import type { Incremental } from '../../runtime/scheduler/incremental.js';
-import type { Defer } from '../../runtime/scheduler/scheduler.js';
+import type { StateMachine } from '../state/state-machine.ts';
+import { decodeConfChange } from './raft/membership.ts';
+import type { Entry, Membership } from './raft/message.ts';
+import type { Raft } from './raft/raft.ts';
+import type { BackendWrite } from '../backend/backend.ts';
+import type { Tracer } from '../trace.ts';
+import type { ConfChanges } from './conf-changes.ts';
+import { confStateWrite } from './conf-state.ts';
+import type { Proposals } from './proposals.ts';
+import type { Incremental } from '../../runtime/scheduler/incremental.ts';
+import type { Defer } from '../../runtime/scheduler/scheduler.ts';
 
 export interface ApplierDeps {
   readonly machine: StateMachine;

@@ -2,13 +2,13 @@
 // wins. Members of one history must never get different IDs, although the database of one may lack
 // an ID that the others have. So a new ID is proposed only in a new cluster, or after every member
 // has reported none.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import { completeHistoryId, isCompleteHistoryId, partialHistoryId } from '../state/history-id.js';
-import type { PeerReply } from './peer-request.js';
-import { noMember } from './raft/message.js';
-import type { Replica } from './replica.js';
-import type { Transport } from './transport.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import { completeHistoryId, isCompleteHistoryId, partialHistoryId } from '../state/history-id.ts';
+import type { PeerReply } from './peer-request.ts';
+import { noMember } from './raft/message.ts';
+import type { Replica } from './replica.ts';
+import type { Transport } from './transport.ts';
 
 export interface HistoryIdDeps {
   readonly replica: Replica;

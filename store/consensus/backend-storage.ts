@@ -1,8 +1,8 @@
 // Locates a member's backend and replaces it with snapshots from the leader. There is always one
 // current backend, and at most one sealed backend: a complete, durable snapshot that is named by
 // its log index. The WAL decides which one is used after a crash; see snapshot/receiver.ts.
-import { memoryBackend, type Backend } from '../backend/backend.js';
-import type { StorageFormat } from '../backend/storage-format.js';
+import { memoryBackend, type Backend } from '../backend/backend.ts';
+import type { StorageFormat } from '../backend/storage-format.ts';
 
 export interface BackendStorage {
   /** Sets the format of every backend that is opened, staged or adopted from now on. */

@@ -10,8 +10,8 @@
 // The nonce is chosen at startup, so that entries replayed from an earlier run never match a
 // pending proposal.
 import { Buffer } from 'node:buffer';
-import { UnsupportedCommandError, type Command } from '../state/command.js';
-import { packr } from './msgpack.js';
+import { UnsupportedCommandError, type Command } from '../state/command.ts';
+import { packr } from './msgpack.ts';
 
 export interface BatchId {
   readonly nonce: number;

@@ -1,8 +1,8 @@
 // Tracks pending membership changes. Only the leader proposes them, one at a time. The outcome is
 // decided by the entry that is applied at the index that the change was assigned.
-import { StoreError } from '../errors.js';
-import type { ConfChange, Entry, Membership } from './raft/message.js';
-import type { Raft } from './raft/raft.js';
+import { StoreError } from '../errors.ts';
+import type { ConfChange, Entry, Membership } from './raft/message.ts';
+import type { Raft } from './raft/raft.ts';
 
 interface Waiter {
   readonly change: ConfChange;

@@ -1,8 +1,8 @@
 // Encodes the `confState` entry of the `meta` bucket (raftpb.ConfState as JSON), which etcd needs
 // to read our backups. The JSON is built by hand because JSON.stringify cannot write 64-bit IDs.
 import { Buffer } from 'node:buffer';
-import type { MemberId, Membership } from './raft/message.js';
-import type { BackendWrite } from '../backend/backend.js';
+import type { MemberId, Membership } from './raft/message.ts';
+import type { BackendWrite } from '../backend/backend.ts';
 
 const formatIds = (ids: readonly MemberId[]): string =>
   `[${ids.map((id) => id.toString()).join(',')}]`;

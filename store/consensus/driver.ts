@@ -9,13 +9,13 @@
 // The loop waits for the disk in step 4. Heartbeats, reads and forwarded writes do not depend on
 // that save, so they go on meanwhile: see #sendUrgent and #tickDuringSave.
 import assert from 'node:assert/strict';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { Timer } from '../../runtime/time/timer.js';
-import { noMember, type MemberId, type Ready } from './raft/message.js';
-import type { Raft } from './raft/raft.js';
-import { explainFatalError } from './fatal-errors.js';
-import type { ReplicaComponents } from './replica-components.js';
-import type { ReceivedSnapshot } from './snapshot/receiver.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { Timer } from '../../runtime/time/timer.ts';
+import { noMember, type MemberId, type Ready } from './raft/message.ts';
+import type { Raft } from './raft/raft.ts';
+import { explainFatalError } from './fatal-errors.ts';
+import type { ReplicaComponents } from './replica-components.ts';
+import type { ReceivedSnapshot } from './snapshot/receiver.ts';
 
 export interface DriverOptions {
   readonly clock: Clock;

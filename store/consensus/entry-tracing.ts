@@ -1,7 +1,7 @@
 // Emits trace events as log entries are appended, persisted and committed.
-import type { Tracer } from '../trace.js';
-import type { Proposals } from './proposals.js';
-import type { Entry, MemberId, Message } from './raft/message.js';
+import type { Tracer } from '../trace.ts';
+import type { Proposals } from './proposals.ts';
+import type { Entry, MemberId, Message } from './raft/message.ts';
 
 export class EntryTracer {
   readonly #trace: Tracer;

@@ -1,8 +1,8 @@
 // Turns fatal consensus errors into one-line messages that tell the operator what happened and how
 // to recover.
-import { UnsupportedCommandError } from '../state/command.js';
-import { CommittedEntryMissing, CommittedEntryReplaced } from './raft/log.js';
-import type { MemberId } from './raft/message.js';
+import { UnsupportedCommandError } from '../state/command.ts';
+import { CommittedEntryMissing, CommittedEntryReplaced } from './raft/log.ts';
+import type { MemberId } from './raft/message.ts';
 
 /** The procedure for two sides with different data, each of which may have the only copy of a write. */
 const chooseData =

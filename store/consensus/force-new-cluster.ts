@@ -3,9 +3,9 @@
 // other members. Acknowledged writes that never reached this member are lost, and unacknowledged
 // ones may be kept. etcd instead drops entries that it does not know to be committed, although some
 // of them may have been acknowledged.
-import { changeMembership, decodeConfChange, encodeConfChange } from './raft/membership.js';
-import type { ConfChange, Entry, Membership } from './raft/message.js';
-import type { Wal } from './wal/wal.js';
+import { changeMembership, decodeConfChange, encodeConfChange } from './raft/membership.ts';
+import type { ConfChange, Entry, Membership } from './raft/message.ts';
+import type { Wal } from './wal/wal.ts';
 
 /** Does nothing if this member is already the only one. Throws if the WAL has no membership. */
 export async function forceNewCluster(log: Wal): Promise<void> {

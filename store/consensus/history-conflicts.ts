@@ -1,8 +1,8 @@
 // Decides which side stops when members with different histories meet. The transport keeps the two
 // sides apart in any case, so if neither has a majority, both keep waiting.
-import type { Clock } from '../../runtime/time/clock.js';
-import { scaleToElection } from './limits.js';
-import type { MemberId } from './raft/message.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { scaleToElection } from './limits.ts';
+import type { MemberId } from './raft/message.ts';
 
 /** A running peer redials much sooner, so an older conflict is with a peer that has stopped. */
 const conflictTtlMs = 2_000;

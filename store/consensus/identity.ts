@@ -1,8 +1,8 @@
 // Derives member and cluster IDs as etcd does, so that the same flags produce the same IDs. A
 // member ID is the first 8 bytes of the SHA-1 of the sorted peer URLs and the cluster token.
 import { createHash } from 'node:crypto';
-import { compareAscending } from '../../runtime/collections/compare.js';
-import type { MemberId } from './raft/message.js';
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import type { MemberId } from './raft/message.ts';
 
 /** Formats a member ID or a cluster ID as etcdctl does. */
 export const formatId = (id: bigint): string => id.toString(16);

@@ -1,8 +1,8 @@
 // The transport handlers of a member that listens for its peers before it has a Replica, during a
 // repair or a join. It does not vote, and acknowledges nothing.
-import { StoreError } from '../errors.js';
-import { SnapshotRejectedError } from './snapshot/receiver.js';
-import type { TransportHandlers } from './transport.js';
+import { StoreError } from '../errors.ts';
+import { SnapshotRejectedError } from './snapshot/receiver.ts';
+import type { TransportHandlers } from './transport.ts';
 
 const ignore = (): void => undefined;
 

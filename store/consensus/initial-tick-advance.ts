@@ -1,8 +1,8 @@
 // Fast-forwards the first election timeout, like etcd's --initial-election-tick-advance, so that a
 // starting cluster elects a leader about one election timeout sooner. A few ticks remain, so that
 // the heartbeat of an existing leader can arrive first.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { MemberId, Membership } from './raft/message.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { MemberId, Membership } from './raft/message.ts';
 
 export interface InitialTickAdvanceDeps {
   readonly replica: { readonly hasLeader: boolean; readonly membership: Membership };

@@ -1,8 +1,8 @@
 // Tracks the current leader, and whether this member is ready to act as leader.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import { noMember, type MemberId } from './raft/message.js';
-import type { Raft } from './raft/raft.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import { noMember, type MemberId } from './raft/message.ts';
+import type { Raft } from './raft/raft.ts';
 
 export class Leadership {
   readonly #raft: Raft;

@@ -1,6 +1,6 @@
 // The limits of a Replica. Only tests and the simulation override them.
-import type { RaftConfig } from './raft/message.js';
-import type { ProposalLimits } from './proposals.js';
+import type { RaftConfig } from './raft/message.ts';
+import type { ProposalLimits } from './proposals.ts';
 
 export interface ReplicaLimits {
   /** The entries and bytes of already applied log that are retained for slow followers. */

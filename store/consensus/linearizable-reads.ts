@@ -3,8 +3,8 @@
 // if a message is lost, so it is submitted again only if the core has dropped it, and a response
 // counts however late it is. As in etcd, a leader change fails in-flight reads with
 // 'leader-changed'. Reads that were dropped or not sent yet go to the new leader.
-import { StoreError, type StoreErrorCode } from '../errors.js';
-import type { ReadState } from './raft/message.js';
+import { StoreError, type StoreErrorCode } from '../errors.ts';
+import type { ReadState } from './raft/message.ts';
 
 interface Waiter {
   readonly deadlineMs: number;

@@ -3,11 +3,11 @@
 // database.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { DatabaseFiles } from '../backend/database-files.js';
-import { openLmdbBackend, type LmdbOptions, type LmdbBackend } from '../backend/lmdb-backend.js';
-import { syncPath } from '../../runtime/files/sync-path.js';
-import { BackendMissingError } from '../recovery-advice.js';
-import type { BackendStorage } from './backend-storage.js';
+import { DatabaseFiles } from '../backend/database-files.ts';
+import { openLmdbBackend, type LmdbOptions, type LmdbBackend } from '../backend/lmdb-backend.ts';
+import { syncPath } from '../../runtime/files/sync-path.ts';
+import { BackendMissingError } from '../recovery-advice.ts';
+import type { BackendStorage } from './backend-storage.ts';
 
 const fileName = 'db';
 const stagingName = 'incoming';

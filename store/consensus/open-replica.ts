@@ -1,26 +1,26 @@
 // Opens a Replica: replays the WAL, opens the matching backend and starts the Raft core from both.
-import { StateMachine } from '../state/state-machine.js';
-import { readApplied } from '../state/state.js';
-import { encodeCounter, type Backend } from '../backend/backend.js';
-import { indexKey, termKey } from '../backend/write-buffer.js';
+import { StateMachine } from '../state/state-machine.ts';
+import { readApplied } from '../state/state.ts';
+import { encodeCounter, type Backend } from '../backend/backend.ts';
+import { indexKey, termKey } from '../backend/write-buffer.ts';
 import {
   BackendUnusableError,
   damagedDatabaseAdvice,
   damagedWalAdvice,
-} from '../recovery-advice.js';
-import type { BackendStorage } from './backend-storage.js';
-import { confStateWrite } from './conf-state.js';
-import { raftLimits } from './limits.js';
-import { emptySnapshot, openExistingWal, Wal } from './wal/wal.js';
-import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from './replica-deps.js';
-import { readHistoryFile } from './wal/history-file.js';
-import type { LogIdentity } from './wal/record.js';
-import type { Membership, SnapshotMetadata } from './raft/message.js';
-import { Raft } from './raft/raft.js';
-import { Repair } from './repair.js';
-import { Replica } from './replica.js';
-import { openBackend } from './snapshot/receiver.js';
-import { forceNewCluster, lastMembership } from './force-new-cluster.js';
+} from '../recovery-advice.ts';
+import type { BackendStorage } from './backend-storage.ts';
+import { confStateWrite } from './conf-state.ts';
+import { raftLimits } from './limits.ts';
+import { emptySnapshot, openExistingWal, Wal } from './wal/wal.ts';
+import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from './replica-deps.ts';
+import { readHistoryFile } from './wal/history-file.ts';
+import type { LogIdentity } from './wal/record.ts';
+import type { Membership, SnapshotMetadata } from './raft/message.ts';
+import { Raft } from './raft/raft.ts';
+import { Repair } from './repair.ts';
+import { Replica } from './replica.ts';
+import { openBackend } from './snapshot/receiver.ts';
+import { forceNewCluster, lastMembership } from './force-new-cluster.ts';
 
 /** The log position of a newly bootstrapped member. */
 export const bootstrapPosition = { index: 1, term: 1 } as const;

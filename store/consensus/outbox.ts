@@ -1,16 +1,16 @@
 // Sends Raft messages to peers. For a snapshot message, it streams the backend as it is on disk
 // now, which is at or after the index that the Raft core requested.
-import type { StateMachine } from '../state/state-machine.js';
-import { readApplied } from '../state/state.js';
-import type { MemberId, Message } from './raft/message.js';
-import type { Raft } from './raft/raft.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { Applier } from './applier.js';
-import { scaleToElection } from './limits.js';
-import type { WalRetention } from './wal-retention.js';
-import { SnapshotRetries } from './snapshot/retries.js';
-import { snapshotChunks } from './snapshot/stream.js';
-import type { ForwardOutcome, SnapshotMessage, Transport } from './transport.js';
+import type { StateMachine } from '../state/state-machine.ts';
+import { readApplied } from '../state/state.ts';
+import type { MemberId, Message } from './raft/message.ts';
+import type { Raft } from './raft/raft.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { Applier } from './applier.ts';
+import { scaleToElection } from './limits.ts';
+import type { WalRetention } from './wal-retention.ts';
+import { SnapshotRetries } from './snapshot/retries.ts';
+import { snapshotChunks } from './snapshot/stream.ts';
+import type { ForwardOutcome, SnapshotMessage, Transport } from './transport.ts';
 
 export interface OutboxDeps {
   readonly transport: Transport;

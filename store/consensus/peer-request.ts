@@ -5,8 +5,8 @@ import type {
   JoinRequest,
   MemberReport,
   PublishedSettings,
-} from '../cluster-operations.js';
-import type { MemberInfo } from '../member-api.js';
+} from '../cluster-operations.ts';
+import type { MemberInfo } from '../member-api.ts';
 
 export type PeerRequest =
   /** Replies with 'lease' and the renewed TTL, or fails with 'lease-not-found'. */

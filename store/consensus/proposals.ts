@@ -6,21 +6,21 @@
 // if it is provably lost. A batch is accepted in one specific term or not at all, and terms never
 // decrease along the log, so a batch that has not appeared before an entry of a later term never
 // will. Otherwise, the caller gets a timeout and the outcome is unknown.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError, type StoreErrorCode } from '../errors.js';
-import { abortSignalKey, requestIdKey } from '../kv.js';
-import type { FaultInjector } from '../fault-injection.js';
-import type { Tracer } from '../trace.js';
-import type { Command, CommandResult } from '../state/state-machine.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError, type StoreErrorCode } from '../errors.ts';
+import { abortSignalKey, requestIdKey } from '../kv.ts';
+import type { FaultInjector } from '../fault-injection.ts';
+import type { Tracer } from '../trace.ts';
+import type { Command, CommandResult } from '../state/state-machine.ts';
 import {
   decodeBatchId,
   decodeCommands,
   encodeBatch,
   encodeCommand,
   isCommitUrgent,
-} from './command.js';
-import type { ForwardOutcome } from './transport.js';
-import { scheduler, type Defer } from '../../runtime/scheduler/scheduler.js';
+} from './command.ts';
+import type { ForwardOutcome } from './transport.ts';
+import { scheduler, type Defer } from '../../runtime/scheduler/scheduler.ts';
 
 export interface ProposalLimits {
   /** The maximum size of an encoded request (etcd's --max-request-bytes). */

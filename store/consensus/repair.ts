@@ -7,22 +7,22 @@
 //
 // The peers' URLs were in the database too. The transport learns them when the peers dial this
 // member, and refuses those of another cluster.
-import { sleep } from '../../runtime/time/clock.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { Backend } from '../backend/backend.js';
-import { StoreError } from '../errors.js';
-import { BackendUnusableError, failedRepairAdvice } from '../recovery-advice.js';
-import { isSameHistory } from '../state/history-id.js';
-import { Members } from '../state/members.js';
-import { lastMembership } from './force-new-cluster.js';
-import { idleHandlers } from './idle-handlers.js';
-import { scaleToElection } from './limits.js';
-import type { MemberId, SnapshotMetadata } from './raft/message.js';
-import type { ReplicaDeps, ReplicaOptions } from './replica-deps.js';
-import { SnapshotRejectedError, stageSnapshot } from './snapshot/receiver.js';
-import type { SnapshotMessage, TransportHandlers } from './transport.js';
-import { readHistoryFile } from './wal/history-file.js';
-import type { Wal } from './wal/wal.js';
+import { sleep } from '../../runtime/time/clock.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { Backend } from '../backend/backend.ts';
+import { StoreError } from '../errors.ts';
+import { BackendUnusableError, failedRepairAdvice } from '../recovery-advice.ts';
+import { isSameHistory } from '../state/history-id.ts';
+import { Members } from '../state/members.ts';
+import { lastMembership } from './force-new-cluster.ts';
+import { idleHandlers } from './idle-handlers.ts';
+import { scaleToElection } from './limits.ts';
+import type { MemberId, SnapshotMetadata } from './raft/message.ts';
+import type { ReplicaDeps, ReplicaOptions } from './replica-deps.ts';
+import { SnapshotRejectedError, stageSnapshot } from './snapshot/receiver.ts';
+import type { SnapshotMessage, TransportHandlers } from './transport.ts';
+import { readHistoryFile } from './wal/history-file.ts';
+import type { Wal } from './wal/wal.ts';
 
 /** How a snapshot relates to this member's log. */
 type SnapshotFit = 'before-log' | 'in-log' | 'replaces-log' | 'contradicts-log';

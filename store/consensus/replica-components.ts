@@ -1,20 +1,20 @@
 // Creates and wires together the components of a Replica.
-import type { FaultInjector } from '../fault-injection.js';
-import type { StateMachine } from '../state/state-machine.js';
-import { Applier } from './applier.js';
-import { ConfChanges } from './conf-changes.js';
-import { EntryTracer } from './entry-tracing.js';
-import { Leadership } from './leadership.js';
-import { batchLimits, defaultReplicaLimits, computeRequestTimeoutMs } from './limits.js';
-import { WalRetention } from './wal-retention.js';
-import type { Wal } from './wal/wal.js';
-import { Outbox } from './outbox.js';
-import type { ReplicaOptions, ReplicaDeps } from './replica-deps.js';
-import { Proposals } from './proposals.js';
-import type { Raft } from './raft/raft.js';
-import { LinearizableReads } from './linearizable-reads.js';
-import { SnapshotReceiver } from './snapshot/receiver.js';
-import { noTransport } from './transport.js';
+import type { FaultInjector } from '../fault-injection.ts';
+import type { StateMachine } from '../state/state-machine.ts';
+import { Applier } from './applier.ts';
+import { ConfChanges } from './conf-changes.ts';
+import { EntryTracer } from './entry-tracing.ts';
+import { Leadership } from './leadership.ts';
+import { batchLimits, defaultReplicaLimits, computeRequestTimeoutMs } from './limits.ts';
+import { WalRetention } from './wal-retention.ts';
+import type { Wal } from './wal/wal.ts';
+import { Outbox } from './outbox.ts';
+import type { ReplicaOptions, ReplicaDeps } from './replica-deps.ts';
+import { Proposals } from './proposals.ts';
+import type { Raft } from './raft/raft.ts';
+import { LinearizableReads } from './linearizable-reads.ts';
+import { SnapshotReceiver } from './snapshot/receiver.ts';
+import { noTransport } from './transport.ts';
 
 /** The state after the WAL and the backend have been loaded. */
 export interface OpenedState {

@@ -1,18 +1,18 @@
 // The dependencies (clock, randomness, disk, network), options and start mode of a Replica.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { Timer } from '../../runtime/time/timer.js';
-import type { StateMachineOptions } from '../state/state-machine.js';
-import type { MemberId } from './raft/message.js';
-import type { BackendWrite } from '../backend/backend.js';
-import type { WalDisk } from './wal/disk.js';
-import type { LogIdentity } from './wal/record.js';
-import type { ReplicaLimits } from './limits.js';
-import type { PeerReply, PeerRequest } from './peer-request.js';
-import type { BackendStorage } from './backend-storage.js';
-import type { Transport } from './transport.js';
-import type { FaultInjector } from '../fault-injection.js';
-import type { Tracer } from '../trace.js';
-import type { Scheduler } from '../../runtime/scheduler/scheduler.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { Timer } from '../../runtime/time/timer.ts';
+import type { StateMachineOptions } from '../state/state-machine.ts';
+import type { MemberId } from './raft/message.ts';
+import type { BackendWrite } from '../backend/backend.ts';
+import type { WalDisk } from './wal/disk.ts';
+import type { LogIdentity } from './wal/record.ts';
+import type { ReplicaLimits } from './limits.ts';
+import type { PeerReply, PeerRequest } from './peer-request.ts';
+import type { BackendStorage } from './backend-storage.ts';
+import type { Transport } from './transport.ts';
+import type { FaultInjector } from '../fault-injection.ts';
+import type { Tracer } from '../trace.ts';
+import type { Scheduler } from '../../runtime/scheduler/scheduler.ts';
 
 export interface ReplicaDeps {
   /** The disk that holds the WAL. If undefined, the log is kept only in memory. */

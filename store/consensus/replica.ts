@@ -1,31 +1,31 @@
 // One member's replicated state machine: the WAL, backend, Raft core and transport combined. It is
 // the whole API of this directory for store/member and the simulation. Clock, randomness, disk and
 // network are injected through ReplicaDeps. Create one with openReplica().
-import type { FormatVersion } from '../backend/storage-format.js';
-import { StoreError } from '../errors.js';
-import type { MemberInfo } from '../member-api.js';
-import type { Command, CommandResult } from '../state/command.js';
-import { isCompleteHistoryId } from '../state/history-id.js';
-import { hasStarted } from '../state/members.js';
-import type { StateMachine } from '../state/state-machine.js';
-import { decodeCommands, isCommitUrgent } from './command.js';
-import { dataLostError, differentHistoryError } from './fatal-errors.js';
-import { Driver } from './driver.js';
-import { lastMembership } from './force-new-cluster.js';
-import { HistoryConflicts } from './history-conflicts.js';
-import { advanceInitialElectionTicks } from './initial-tick-advance.js';
+import type { FormatVersion } from '../backend/storage-format.ts';
+import { StoreError } from '../errors.ts';
+import type { MemberInfo } from '../member-api.ts';
+import type { Command, CommandResult } from '../state/command.ts';
+import { isCompleteHistoryId } from '../state/history-id.ts';
+import { hasStarted } from '../state/members.ts';
+import type { StateMachine } from '../state/state-machine.ts';
+import { decodeCommands, isCommitUrgent } from './command.ts';
+import { dataLostError, differentHistoryError } from './fatal-errors.ts';
+import { Driver } from './driver.ts';
+import { lastMembership } from './force-new-cluster.ts';
+import { HistoryConflicts } from './history-conflicts.ts';
+import { advanceInitialElectionTicks } from './initial-tick-advance.ts';
 import {
   createReplicaComponents,
   type ReplicaComponents,
   type OpenedState,
-} from './replica-components.js';
-import { computeRequestTimeoutMs } from './limits.js';
-import { writeHistoryFile } from './wal/history-file.js';
-import type { LogIdentity } from './wal/record.js';
-import type { PeerRequestHandler, ReplicaOptions, ReplicaDeps } from './replica-deps.js';
-import type { ConfChange, MemberId, Membership, Role } from './raft/message.js';
-import type { MemberProgress } from './raft/raft.js';
-import type { ForeignCaller, ForwardOutcome, TransportHandlers } from './transport.js';
+} from './replica-components.ts';
+import { computeRequestTimeoutMs } from './limits.ts';
+import { writeHistoryFile } from './wal/history-file.ts';
+import type { LogIdentity } from './wal/record.ts';
+import type { PeerRequestHandler, ReplicaOptions, ReplicaDeps } from './replica-deps.ts';
+import type { ConfChange, MemberId, Membership, Role } from './raft/message.ts';
+import type { MemberProgress } from './raft/raft.ts';
+import type { ForeignCaller, ForwardOutcome, TransportHandlers } from './transport.ts';
 
 export class Replica {
   readonly identity: LogIdentity;

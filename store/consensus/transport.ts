@@ -4,9 +4,9 @@
 // Anything delivered is complete, unmodified and from the member that it names. Raft messages and
 // snapshots may be lost, duplicated, delayed or reordered. Forwarded batches and peer requests are
 // delivered at most once.
-import type { MemberId, Message } from './raft/message.js';
-import type { LogIdentity } from './wal/record.js';
-import type { PeerReply, PeerRequest } from './peer-request.js';
+import type { MemberId, Message } from './raft/message.ts';
+import type { LogIdentity } from './wal/record.ts';
+import type { PeerReply, PeerRequest } from './peer-request.ts';
 
 export type SnapshotMessage = Message & { readonly type: 'snapshot' };
 

@@ -1,10 +1,10 @@
 // Decides when to compact the Raft log. Entries that are not yet durable in the backend are always
 // retained, as is a tail of older entries for slow followers. While a snapshot is being sent, the
 // entries after it are also retained, up to a limit, because the follower needs them next.
-import type { StateMachine } from '../state/state-machine.js';
-import type { Wal } from './wal/wal.js';
-import type { Applier } from './applier.js';
-import type { ReplicaLimits } from './limits.js';
+import type { StateMachine } from '../state/state-machine.ts';
+import type { Wal } from './wal/wal.ts';
+import type { Applier } from './applier.ts';
+import type { ReplicaLimits } from './limits.ts';
 
 export class WalRetention {
   readonly #log: Wal;

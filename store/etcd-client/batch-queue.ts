@@ -1,5 +1,5 @@
 // Buffers watch batches until the consumer takes them. Consecutive progress batches are coalesced.
-import type { WatchBatch } from '../kv.js';
+import type { WatchBatch } from '../kv.ts';
 
 export class BatchQueue {
   #batches: WatchBatch[] = [];

@@ -1,6 +1,6 @@
 // Finds an etcd's compaction revision. No RPC reports it, so this module does a binary search with
 // historical reads. If it has not changed since the last search, one read is enough.
-import type { Revision } from '../kv.js';
+import type { Revision } from '../kv.ts';
 
 /** Reports whether the revision is still readable, that is, not compacted. */
 export type RevisionProbe = (revision: Revision) => Promise<boolean>;

@@ -1,15 +1,15 @@
 // Connects to an external etcd cluster and returns it as a KeyValueStore.
-import { systemClock, type Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import type { KeyValueStore } from '../kv.js';
-import { RetryingClient } from './retrying-client.js';
-import { Endpoint, type EtcdClientTls } from './endpoint.js';
-import { Endpoints } from './endpoints.js';
-import { EtcdStore } from './etcd-store.js';
-import { AuthTokenCache, type EtcdUser } from './token.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import type { KeyValueStore } from '../kv.ts';
+import { RetryingClient } from './retrying-client.ts';
+import { Endpoint, type EtcdClientTls } from './endpoint.ts';
+import { Endpoints } from './endpoints.ts';
+import { EtcdStore } from './etcd-store.ts';
+import { AuthTokenCache, type EtcdUser } from './token.ts';
 
-export type { EtcdClientTls } from './endpoint.js';
-export type { EtcdUser } from './token.js';
+export type { EtcdClientTls } from './endpoint.ts';
+export type { EtcdUser } from './token.ts';
 
 export interface EtcdClientOptions {
   /** Members of one cluster: `http://host:port`, `https://…`, `host:port` or `unix://path`. */

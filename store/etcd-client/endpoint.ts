@@ -8,8 +8,8 @@ import {
   type ChannelCredentials,
   type ChannelOptions,
 } from '@grpc/grpc-js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.ts';
 
 /** All values are PEM. */
 export interface EtcdClientTls {

@@ -1,7 +1,7 @@
 // Tracks which of a cluster's endpoints is in use. A failure of the current endpoint advances to
 // the next. A late failure from a previous endpoint is ignored. failover.ts handles an endpoint that
 // does not respond at all.
-import type { Endpoint } from './endpoint.js';
+import type { Endpoint } from './endpoint.ts';
 
 export class Endpoints {
   readonly all: readonly Endpoint[];

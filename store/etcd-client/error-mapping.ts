@@ -2,7 +2,7 @@
 // and whether it can be retried. Like etcd's clients, it matches on the message, because many
 // errors share a status code.
 import { status } from '@grpc/grpc-js';
-import { connectionError, StoreError, storeErrorCodes, type StoreErrorCode } from '../errors.js';
+import { connectionError, StoreError, storeErrorCodes, type StoreErrorCode } from '../errors.ts';
 
 export interface Failure {
   readonly error: StoreError;

@@ -1,7 +1,7 @@
 // A KeyValueStore over an etcd cluster (3.4 to 3.7) or another server with its API. Endpoint choice
 // and retries are in retrying-client.ts, and watch resumption is in watches.ts.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
 import {
   isReadOnly,
   type GrantedLease,
@@ -16,18 +16,18 @@ import {
   type TxnResult,
   type WatchBatch,
   type WatchQuery,
-} from '../kv.js';
-import { methodType } from '../etcd-server/codec.js';
-import type { HeaderOnly, StatusResponse } from '../etcd-server/messages.js';
-import { rangeResult, revisionOf, txnResult } from './responses.js';
-import type { UnaryResult } from './unary-call.js';
-import type { RetryingClient } from './retrying-client.js';
-import { CompactRevisionFinder } from './compact-revision.js';
-import type { Connection, Endpoint } from './endpoint.js';
-import { monitorEndpoints } from './failover.js';
-import { RangePager } from './range-pager.js';
-import { rangeRequest, txnRequest } from './requests.js';
-import { Watches } from './watches.js';
+} from '../kv.ts';
+import { methodType } from '../etcd-server/codec.ts';
+import type { HeaderOnly, StatusResponse } from '../etcd-server/messages.ts';
+import { rangeResult, revisionOf, txnResult } from './responses.ts';
+import type { UnaryResult } from './unary-call.ts';
+import type { RetryingClient } from './retrying-client.ts';
+import { CompactRevisionFinder } from './compact-revision.ts';
+import type { Connection, Endpoint } from './endpoint.ts';
+import { monitorEndpoints } from './failover.ts';
+import { RangePager } from './range-pager.ts';
+import { rangeRequest, txnRequest } from './requests.ts';
+import { Watches } from './watches.ts';
 
 const methods = {
   range: methodType('etcdserverpb.KV/Range'),

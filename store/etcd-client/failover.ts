@@ -5,10 +5,10 @@
 // The probe is a linearizable read, which also fails if the member has lost contact with the leader
 // or no longer applies entries. The client moves only to a member that has passed the probe, so it
 // stays where it is while the whole cluster is slow or has no quorum.
-import type { StoreErrorCode } from '../errors.js';
-import { methodType } from '../etcd-server/codec.js';
-import type { Endpoint } from './endpoint.js';
-import type { RetryingClient } from './retrying-client.js';
+import type { StoreErrorCode } from '../errors.ts';
+import { methodType } from '../etcd-server/codec.ts';
+import type { Endpoint } from './endpoint.ts';
+import type { RetryingClient } from './retrying-client.ts';
 
 const rangeMethod = methodType('etcdserverpb.KV/Range');
 const probeIntervalMs = 1_000;

@@ -2,10 +2,10 @@
 // so each page's limit is estimated from the size and the duration of the page before it. If the
 // values turn out to be much larger, the connection for pages refuses the response at its header
 // (see `maxPageBytes` in endpoint.ts), and the page is requested again with fewer keys.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import type { KeyValue, RangeQuery, RangeResult } from '../kv.js';
-import { maxPageBytes, type Connection } from './endpoint.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import type { KeyValue, RangeQuery, RangeResult } from '../kv.ts';
+import { maxPageBytes, type Connection } from './endpoint.ts';
 
 export type ReadRange = (query: RangeQuery, connection: Connection) => Promise<RangeResult>;
 

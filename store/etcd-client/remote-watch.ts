@@ -6,14 +6,14 @@
 //     (etcd-io/etcd#18089). Starting earlier makes etcd report the compaction.
 //   - If the repeated revision has other events, etcd was restored and its history has diverged.
 import { setMaxListeners } from 'node:events';
-import { StoreError } from '../errors.js';
-import type { KeyRange, Revision, WatchBatch, WatchEvent, WatchQuery } from '../kv.js';
-import { enums, type Event, type WatchCreateRequest } from '../etcd-server/messages.js';
-import { watchEvent } from './responses.js';
-import { BatchQueue } from './batch-queue.js';
-import { errorCodeFromMessage } from './error-mapping.js';
-import { rangeEndOf } from './requests.js';
-import { RevisionSplitter } from './revision-splitter.js';
+import { StoreError } from '../errors.ts';
+import type { KeyRange, Revision, WatchBatch, WatchEvent, WatchQuery } from '../kv.ts';
+import { enums, type Event, type WatchCreateRequest } from '../etcd-server/messages.ts';
+import { watchEvent } from './responses.ts';
+import { BatchQueue } from './batch-queue.ts';
+import { errorCodeFromMessage } from './error-mapping.ts';
+import { rangeEndOf } from './requests.ts';
+import { RevisionSplitter } from './revision-splitter.ts';
 
 export interface WatchOwner {
   /** The range to watch so that other keys' events show progress. */

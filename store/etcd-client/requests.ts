@@ -1,8 +1,8 @@
 // Converts KeyValueStore requests to etcd protobuf messages.
-import { enums } from '../etcd-server/messages.js';
-import { StoreError } from '../errors.js';
-import type * as wire from '../etcd-server/messages.js';
-import type { Compare, DeleteOp, KeyRange, Op, PutOp, RangeQuery, Txn } from '../kv.js';
+import { enums } from '../etcd-server/messages.ts';
+import { StoreError } from '../errors.ts';
+import type * as wire from '../etcd-server/messages.ts';
+import type { Compare, DeleteOp, KeyRange, Op, PutOp, RangeQuery, Txn } from '../kv.ts';
 
 const resultNumbers = {
   equal: enums.CompareResult.EQUAL,

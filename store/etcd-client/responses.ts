@@ -1,7 +1,7 @@
 // Converts etcd protobuf responses to KeyValueStore results.
-import { enums } from '../etcd-server/messages.js';
-import type * as wire from '../etcd-server/messages.js';
-import type { KeyValue, OpResult, RangeResult, Revision, TxnResult, WatchEvent } from '../kv.js';
+import { enums } from '../etcd-server/messages.ts';
+import type * as wire from '../etcd-server/messages.ts';
+import type { KeyValue, OpResult, RangeResult, Revision, TxnResult, WatchEvent } from '../kv.ts';
 
 export const revisionOf = ({ header }: wire.HeaderOnly): Revision => header?.revision ?? 0;
 

@@ -3,14 +3,14 @@
 // means that the outcome is unknown.
 import { setMaxListeners } from 'node:events';
 import { Metadata } from '@grpc/grpc-js';
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import type { MethodType, PartialMessage } from '../etcd-server/codec.js';
-import { callUnary, type UnaryCallOptions, type UnaryResult } from './unary-call.js';
-import type { CallEffect, Connection, Endpoint } from './endpoint.js';
-import type { Endpoints } from './endpoints.js';
-import type { Failure } from './error-mapping.js';
-import type { AuthTokenCache } from './token.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import type { MethodType, PartialMessage } from '../etcd-server/codec.ts';
+import { callUnary, type UnaryCallOptions, type UnaryResult } from './unary-call.ts';
+import type { CallEffect, Connection, Endpoint } from './endpoint.ts';
+import type { Endpoints } from './endpoints.ts';
+import type { Failure } from './error-mapping.ts';
+import type { AuthTokenCache } from './token.ts';
 
 export interface CallLimits {
   /** The timeout of a call, including all retries. */

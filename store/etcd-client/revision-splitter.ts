@@ -1,7 +1,7 @@
 // Splits watch responses into one WatchBatch per revision. A response can span many revisions and
 // can be fragmented. The last revision of a fragment is buffered, because the next fragment may
 // continue it.
-import type { WatchBatch, WatchEvent } from '../kv.js';
+import type { WatchBatch, WatchEvent } from '../kv.ts';
 
 export class RevisionSplitter {
   #events: WatchEvent[] = [];

@@ -1,15 +1,15 @@
 // Streams a snapshot (the database followed by its SHA-256) from etcd. Only the first endpoint is
 // used, because the files of two members need not be byte-identical.
 import { Metadata, status } from '@grpc/grpc-js';
-import { systemClock, type Clock } from '../../runtime/time/clock.js';
-import { EtcdUnreachableError } from '../errors.js';
-import { methodType } from '../etcd-server/codec.js';
-import { staleSnapshotWarning } from '../recovery-advice.js';
-import type { EtcdClientOptions } from './connect.js';
-import { Endpoint } from './endpoint.js';
-import { Endpoints } from './endpoints.js';
-import { classifyFailure, type CallStatus } from './error-mapping.js';
-import { AuthTokenCache } from './token.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { EtcdUnreachableError } from '../errors.ts';
+import { methodType } from '../etcd-server/codec.ts';
+import { staleSnapshotWarning } from '../recovery-advice.ts';
+import type { EtcdClientOptions } from './connect.ts';
+import { Endpoint } from './endpoint.ts';
+import { Endpoints } from './endpoints.ts';
+import { classifyFailure, type CallStatus } from './error-mapping.ts';
+import { AuthTokenCache } from './token.ts';
 
 const method = methodType('etcdserverpb.Maintenance/Snapshot');
 const rangeMethod = methodType('etcdserverpb.KV/Range');

@@ -1,10 +1,10 @@
 // Caches the etcd auth token. It is fetched on first use, shared by all calls, and fetched again
 // when etcd rejects it because it expired or the server restarted.
 import { Metadata } from '@grpc/grpc-js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { methodType } from '../etcd-server/codec.js';
-import { callUnary } from './unary-call.js';
-import type { Endpoints } from './endpoints.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { methodType } from '../etcd-server/codec.ts';
+import { callUnary } from './unary-call.ts';
+import type { Endpoints } from './endpoints.ts';
 
 export interface EtcdUser {
   readonly name: string;

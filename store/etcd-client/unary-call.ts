@@ -1,10 +1,10 @@
 // Sends one request to one endpoint and waits for one response, without retries. It also works for
 // streaming methods.
 import { status, type ClientDuplexStream, type Metadata } from '@grpc/grpc-js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { MethodType } from '../etcd-server/codec.js';
-import type { CallEffect, Connection, Endpoint } from './endpoint.js';
-import { classifyFailure, type CallStatus, type Failure } from './error-mapping.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { MethodType } from '../etcd-server/codec.ts';
+import type { CallEffect, Connection, Endpoint } from './endpoint.ts';
+import { classifyFailure, type CallStatus, type Failure } from './error-mapping.ts';
 
 export type UnaryResult<Response> = { readonly response: Response } | { readonly failure: Failure };
 

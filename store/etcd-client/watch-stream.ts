@@ -2,21 +2,21 @@
 // stream, so no progress request is sent while a watch is being created, and no watch is added
 // while a progress request is outstanding.
 import { status, type ClientDuplexStream } from '@grpc/grpc-js';
-import type { StoreErrorCode } from '../errors.js';
-import type { Revision } from '../kv.js';
-import { methodType } from '../etcd-server/codec.js';
-import type { WatchRequest, WatchResponse } from '../etcd-server/messages.js';
-import { revisionOf } from './responses.js';
-import type { RetryingClient } from './retrying-client.js';
-import type { Endpoint } from './endpoint.js';
+import type { StoreErrorCode } from '../errors.ts';
+import type { Revision } from '../kv.ts';
+import { methodType } from '../etcd-server/codec.ts';
+import type { WatchRequest, WatchResponse } from '../etcd-server/messages.ts';
+import { revisionOf } from './responses.ts';
+import type { RetryingClient } from './retrying-client.ts';
+import type { Endpoint } from './endpoint.ts';
 import {
   errorCodeFromMessage,
   classifyFailure,
   type CallStatus,
   type Failure,
-} from './error-mapping.js';
-import type { RemoteWatch } from './remote-watch.js';
-import { supportsReliableProgress } from './server-version.js';
+} from './error-mapping.ts';
+import type { RemoteWatch } from './remote-watch.ts';
+import { supportsReliableProgress } from './server-version.ts';
 
 export interface StreamOwner {
   /**

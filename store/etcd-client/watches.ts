@@ -1,9 +1,9 @@
 // All watches of a client and the streams that carry them. When a stream fails, its watches resume
 // on a new one, at another endpoint if necessary. A watch ends only when its consumer stops, its
 // permission is denied, or its history is lost to a compaction or a restore.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import { methodType } from '../etcd-server/codec.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import { methodType } from '../etcd-server/codec.ts';
 import {
   prefixEnd,
   unbounded,
@@ -11,13 +11,13 @@ import {
   type Revision,
   type WatchBatch,
   type WatchQuery,
-} from '../kv.js';
-import { revisionOf } from './responses.js';
-import type { RetryingClient } from './retrying-client.js';
-import type { Endpoint } from './endpoint.js';
-import type { Failure } from './error-mapping.js';
-import { RemoteWatch, type WatchOwner } from './remote-watch.js';
-import { isTokenRejected, WatchStream, type StreamOwner } from './watch-stream.js';
+} from '../kv.ts';
+import { revisionOf } from './responses.ts';
+import type { RetryingClient } from './retrying-client.ts';
+import type { Endpoint } from './endpoint.ts';
+import type { Failure } from './error-mapping.ts';
+import { RemoteWatch, type WatchOwner } from './remote-watch.ts';
+import { isTokenRejected, WatchStream, type StreamOwner } from './watch-stream.ts';
 
 const rangeMethod = methodType('etcdserverpb.KV/Range');
 const putMethod = methodType('etcdserverpb.KV/Put');

@@ -3,8 +3,8 @@
 // authority again after some dozens of calls.
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { wrappedStreamOf } from '../../runtime/net/socket-internals.js';
-import { frameHeaderBytes, frameType, preface, repairAuthority } from './http2-authority.js';
+import { wrappedStreamOf } from '../../runtime/net/socket-internals.ts';
+import { frameHeaderBytes, frameType, preface, repairAuthority } from './http2-authority.ts';
 
 /** The default SETTINGS_MAX_FRAME_SIZE. Node.js closes a connection that exceeds it. */
 const maxPayloadBytes = 16_384;

@@ -1,7 +1,7 @@
 // Resolves the etcd user behind a gRPC or gateway call.
-import { StoreError } from '../errors.js';
-import type { Caller, MemberApi } from '../member-api.js';
-import type { Call, MethodHandler } from './handler-types.js';
+import { StoreError } from '../errors.ts';
+import type { Caller, MemberApi } from '../member-api.ts';
+import type { Call, MethodHandler } from './handler-types.ts';
 
 /** An unauthenticated caller. It differs from an absent caller, which is trusted. */
 export const anonymousCaller: Caller = { user: '', authRevision: 0 };

@@ -1,9 +1,9 @@
 // Encodes a large message across several event-loop iterations. It relies on protobuf merging
 // concatenated encodings of a message. Only nested messages need a length prefix.
-import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
-import { untypedMessage } from './codec.js';
-import type { ProtoFieldDescriptor } from './schema.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.ts';
+import { untypedMessage } from './codec.ts';
+import type { ProtoFieldDescriptor } from './schema.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -6,15 +6,15 @@
 // partial messages. 64-bit IDs are bigints, and counters are numbers that must be safe integers.
 // Enums are numbers, and unknown values are preserved. Unknown fields are skipped.
 import assert from 'node:assert/strict';
-import { decodeWireString, WireReader, wireType } from '../../runtime/protobuf/wire-reader.js';
-import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
-import type { Messages, Methods } from './messages.js';
+import { decodeWireString, WireReader, wireType } from '../../runtime/protobuf/wire-reader.ts';
+import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.ts';
+import type { Messages, Methods } from './messages.ts';
 import {
   schema,
   type ProtoFieldDescriptor,
   type ProtoMessageDescriptor,
   type RpcMethodDescriptor,
-} from './schema.js';
+} from './schema.ts';
 
 type Scalar = Uint8Array | string | number | bigint | boolean | undefined;
 type PartialValue<T> = T extends Scalar ? T : PartialMessage<T>;

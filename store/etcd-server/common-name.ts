@@ -1,7 +1,7 @@
 // Reads the common name of a client's verified certificate, which can name an etcd user.
 import type { Http2Session } from 'node:http2';
 import { TLSSocket, type PeerCertificate } from 'node:tls';
-import { clientSocketOf } from './authority-repair-stream.js';
+import { clientSocketOf } from './authority-repair-stream.ts';
 
 /** Reading a certificate costs more than a whole call, so it is done once per connection. */
 const commonNames = new WeakMap<Http2Session, string | undefined>();

@@ -1,15 +1,15 @@
 // The parts that unary and streaming gRPC calls share: their metadata, the checks before a handler
 // runs, which follow etcd's order, and the conversion of messages and errors.
-import type { ResponseBudget } from '../../runtime/memory/response-budget.js';
-import type { HoldOwner, ResponseHold } from '../../runtime/memory/response-hold.js';
-import { WireError } from '../../runtime/protobuf/wire-reader.js';
-import { StoreError } from '../errors.js';
-import type { Caller, MemberApi } from '../member-api.js';
-import { resolveCaller, anonymousCaller } from './caller-identity.js';
-import type { MethodType } from './codec.js';
-import { CallError, createHoldError, statusCode, type Call } from './handler-types.js';
-import type { RangeRequest } from './messages.js';
-import type { EtcdMetrics } from './metrics.js';
+import type { ResponseBudget } from '../../runtime/memory/response-budget.ts';
+import type { HoldOwner, ResponseHold } from '../../runtime/memory/response-hold.ts';
+import { WireError } from '../../runtime/protobuf/wire-reader.ts';
+import { StoreError } from '../errors.ts';
+import type { Caller, MemberApi } from '../member-api.ts';
+import { resolveCaller, anonymousCaller } from './caller-identity.ts';
+import type { MethodType } from './codec.ts';
+import { CallError, createHoldError, statusCode, type Call } from './handler-types.ts';
+import type { RangeRequest } from './messages.ts';
+import type { EtcdMetrics } from './metrics.ts';
 
 export interface GrpcCallOptions {
   readonly node: MemberApi;

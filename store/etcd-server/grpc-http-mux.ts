@@ -15,13 +15,13 @@ import {
   destroyOnReset,
   http2ServersOf,
   ignoreAbortedStreams,
-} from '../../runtime/net/http2-aborted-streams.js';
-import { coalesceChunks } from '../../runtime/net/coalesce-chunks.js';
-import { StreamGate } from './stream-gate.js';
-import { abortOnStall, resetSlowStream } from '../../runtime/net/stalled-client.js';
-import { extendDeadline } from './grpc-deadline.js';
-import { schema } from './schema.js';
-import type { UnaryRoute } from './unary-call.js';
+} from '../../runtime/net/http2-aborted-streams.ts';
+import { coalesceChunks } from '../../runtime/net/coalesce-chunks.ts';
+import { StreamGate } from './stream-gate.ts';
+import { abortOnStall, resetSlowStream } from '../../runtime/net/stalled-client.ts';
+import { extendDeadline } from './grpc-deadline.ts';
+import { schema } from './schema.ts';
+import type { UnaryRoute } from './unary-call.ts';
 
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
 

@@ -4,18 +4,18 @@ import { constants, type Http2Server, type ServerHttp2Stream } from 'node:http2'
 import type { Duplex } from 'node:stream';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
-import { evictionGraceMs, resetSlowStream } from '../../runtime/net/stalled-client.js';
-import type { ResponseHold } from '../../runtime/memory/response-hold.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import { getCommonName } from './common-name.js';
+import { evictionGraceMs, resetSlowStream } from '../../runtime/net/stalled-client.ts';
+import type { ResponseHold } from '../../runtime/memory/response-hold.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import { getCommonName } from './common-name.ts';
 import {
   CallError,
   statusCode,
   type StreamListener,
   type ResponseStream,
   type MethodHandler,
-} from './handler-types.js';
+} from './handler-types.ts';
 import {
   checkCall,
   decodeRequest,
@@ -24,11 +24,11 @@ import {
   hardLimitFactor,
   toGrpcStatus,
   type GrpcCallOptions,
-} from './grpc-call.js';
-import { LeaderGuard } from './require-leader.js';
-import { countHandled } from './metrics.js';
-import { routeStreams } from './grpc-http-mux.js';
-import { createUnaryRoutes } from './unary-call.js';
+} from './grpc-call.ts';
+import { LeaderGuard } from './require-leader.ts';
+import { countHandled } from './metrics.ts';
+import { routeStreams } from './grpc-http-mux.ts';
+import { createUnaryRoutes } from './unary-call.ts';
 
 export interface GrpcOptions extends GrpcCallOptions {
   readonly clock: Clock;

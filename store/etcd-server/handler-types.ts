@@ -1,9 +1,9 @@
 // The transport-independent interface between etcd method handlers and gRPC or the JSON gateway. A
 // handler throws a StoreError or a CallError, and the transport converts it to a status.
-import type { HoldOwner, ResponseHold } from '../../runtime/memory/response-hold.js';
-import type { Caller } from '../member-api.js';
-import { methodType, type MethodType, type PartialMessage } from './codec.js';
-import type { Methods } from './messages.js';
+import type { HoldOwner, ResponseHold } from '../../runtime/memory/response-hold.ts';
+import type { Caller } from '../member-api.ts';
+import { methodType, type MethodType, type PartialMessage } from './codec.ts';
+import type { Methods } from './messages.ts';
 
 /** The gRPC status codes that this server uses. */
 export const statusCode = {

@@ -1,14 +1,14 @@
 // Reads the first frames of a connection before Node's HTTP/2 server sees it. If the first request
 // has a valid `:authority`, the connection needs no AuthorityRepairStream, which costs CPU time.
 import type { Duplex } from 'node:stream';
-import type { Clock } from '../../runtime/time/clock.js';
+import type { Clock } from '../../runtime/time/clock.ts';
 import {
   findInvalidAuthority,
   flag,
   frameHeaderBytes,
   frameType,
   preface,
-} from './http2-authority.js';
+} from './http2-authority.ts';
 
 /** An empty SETTINGS frame. Clients wait for the server's settings before their first request. */
 const emptySettings = Buffer.from([0, 0, 0, frameType.settings, 0, 0, 0, 0, 0]);

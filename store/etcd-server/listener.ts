@@ -1,18 +1,18 @@
 // Serves HTTP/1 and HTTP/2 on one port. ALPN or the client's first bytes select the protocol.
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { systemClock, type Clock } from '../../runtime/time/clock.js';
+import { systemClock, type Clock } from '../../runtime/time/clock.ts';
 import {
   firstByteTimeoutMs,
   listenTo,
   type ListenerTls,
   type Listeners,
-} from '../../runtime/net/listen.js';
-import { allowForcedClose } from '../../runtime/net/stalled-client.js';
-import { AuthorityRepairStream } from './authority-repair-stream.js';
-import { preface } from './http2-authority.js';
-import { prepareHttp2Connection, read } from './http2-handover.js';
-import type { EtcdMetrics } from './metrics.js';
+} from '../../runtime/net/listen.ts';
+import { allowForcedClose } from '../../runtime/net/stalled-client.ts';
+import { AuthorityRepairStream } from './authority-repair-stream.ts';
+import { preface } from './http2-authority.ts';
+import { prepareHttp2Connection, read } from './http2-handover.ts';
+import type { EtcdMetrics } from './metrics.ts';
 
 export interface ListenerOptions {
   /** For https URLs. */

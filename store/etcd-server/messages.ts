@@ -1,8 +1,8 @@
 // TypeScript types for etcd's messages and methods, derived from the tables in rpc.ts. Message and
 // oneof fields are optional, because they can be absent after decoding.
-import type { enums, messages, methods } from './rpc.js';
+import type { enums, messages, methods } from './rpc.ts';
 
-export { enums } from './rpc.js';
+export { enums } from './rpc.ts';
 
 type Table = typeof messages;
 type FullName<Name extends string> = Extract<keyof Table, `${string}.${Name}`>;

@@ -1,6 +1,6 @@
 // Counters and gauges for client traffic, under etcd's metric names.
-import { metric, type Labels, type MetricFamily } from '../../runtime/metrics/metrics.js';
-import type { RpcMethodDescriptor } from './schema.js';
+import { metric, type Labels, type MetricFamily } from '../../runtime/metrics/metrics.ts';
+import type { RpcMethodDescriptor } from './schema.ts';
 
 type Method = Pick<
   RpcMethodDescriptor,

@@ -1,8 +1,8 @@
 // Ends streams that set `hasleader` once this member has had no leader for three election timeouts,
 // so that their clients fail over to another member.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import type { MemberApi } from '../member-api.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import type { MemberApi } from '../member-api.ts';
 
 export class LeaderGuard {
   readonly #streams = new Set<(error: StoreError) => void>();

@@ -10,7 +10,7 @@
 //                                               rpc Snapshot(SnapshotRequest)
 //                                                   returns (stream SnapshotResponse)
 import assert from 'node:assert/strict';
-import * as rpc from './rpc.js';
+import * as rpc from './rpc.ts';
 
 export type ScalarKind = 'int32' | 'uint32' | 'int64' | 'uint64' | 'bool' | 'string' | 'bytes';
 

@@ -1,6 +1,6 @@
 // Runs a server-streaming method as an async generator of its responses.
-import type { PartialMessage } from './codec.js';
-import type { ResponseStream, StreamListener } from './handler-types.js';
+import type { PartialMessage } from './codec.ts';
+import type { ResponseStream, StreamListener } from './handler-types.ts';
 
 /**
  * Sends what `respond` yields, and then ends the stream. The generator is resumed only when the

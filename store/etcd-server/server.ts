@@ -3,25 +3,25 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 // Unlike the globals, these are not replaced by a test's fake timers.
 import { clearTimeout, setTimeout } from 'node:timers';
-import { systemClock } from '../../runtime/time/clock.js';
-import { createUnboundHttpServer } from '../../runtime/net/http1-pipelining.js';
-import type { Listeners } from '../../runtime/net/listen.js';
-import type { MemberApi } from '../member-api.js';
-import type { MethodHandler } from './handler-types.js';
-import { retryOnOldAuthRevision } from './caller-identity.js';
-import { GrpcServer } from './grpc-server.js';
-import { listen, type ListenerOptions } from './listener.js';
-import { EtcdMetrics } from './metrics.js';
-import { authService } from './services/auth-service.js';
-import { clusterService } from './services/cluster-service.js';
-import { healthService } from './services/health-service.js';
-import { kvService } from './services/kv-service.js';
-import { leaseService } from './services/lease-service.js';
-import { maintenanceService } from './services/maintenance-service.js';
-import { watchService } from './services/watch-service.js';
-import { createPlainHttp2Server, type HttpHandler } from './grpc-http-mux.js';
-import { defaultStallTimeoutMs } from '../../runtime/net/stalled-client.js';
-import { Memory } from '../../runtime/memory/memory.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { createUnboundHttpServer } from '../../runtime/net/http1-pipelining.ts';
+import type { Listeners } from '../../runtime/net/listen.ts';
+import type { MemberApi } from '../member-api.ts';
+import type { MethodHandler } from './handler-types.ts';
+import { retryOnOldAuthRevision } from './caller-identity.ts';
+import { GrpcServer } from './grpc-server.ts';
+import { listen, type ListenerOptions } from './listener.ts';
+import { EtcdMetrics } from './metrics.ts';
+import { authService } from './services/auth-service.ts';
+import { clusterService } from './services/cluster-service.ts';
+import { healthService } from './services/health-service.ts';
+import { kvService } from './services/kv-service.ts';
+import { leaseService } from './services/lease-service.ts';
+import { maintenanceService } from './services/maintenance-service.ts';
+import { watchService } from './services/watch-service.ts';
+import { createPlainHttp2Server, type HttpHandler } from './grpc-http-mux.ts';
+import { defaultStallTimeoutMs } from '../../runtime/net/stalled-client.ts';
+import { Memory } from '../../runtime/memory/memory.ts';
 
 export interface EtcdServerOptions extends Pick<
   ListenerOptions,

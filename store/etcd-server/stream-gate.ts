@@ -2,9 +2,9 @@
 // thousand requests, which would block the event loop. A connection with a long queue is not read
 // until the queue is empty.
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
-import { nativeHandleOf } from '../../runtime/net/socket-internals.js';
-import { maxRequestsPerIteration, RequestGate } from '../../runtime/scheduler/request-gate.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { nativeHandleOf } from '../../runtime/net/socket-internals.ts';
+import { maxRequestsPerIteration, RequestGate } from '../../runtime/scheduler/request-gate.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 /** A gRPC call costs a fraction of an API request, and larger batches share commits and writes. */
 export const maxStreamsPerIteration = 3 * maxRequestsPerIteration;

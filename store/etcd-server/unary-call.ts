@@ -6,8 +6,8 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from 'node:http2';
-import { systemClock } from '../../runtime/time/clock.js';
-import { getCommonName } from './common-name.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { getCommonName } from './common-name.ts';
 import {
   checkCall,
   decodeRequest,
@@ -16,20 +16,20 @@ import {
   toGrpcStatus,
   type GrpcCallOptions,
   type GrpcStatus,
-} from './grpc-call.js';
-import { parseServerTimeoutMs } from './grpc-deadline.js';
-import { cancelled, statusCode, type MethodHandler } from './handler-types.js';
-import { countHandled, type MethodCounts } from './metrics.js';
-import { schema } from './schema.js';
+} from './grpc-call.ts';
+import { parseServerTimeoutMs } from './grpc-deadline.ts';
+import { cancelled, statusCode, type MethodHandler } from './handler-types.ts';
+import { countHandled, type MethodCounts } from './metrics.ts';
+import { schema } from './schema.ts';
 import {
   abortOnStall,
   defaultStallTimeoutMs,
   evictionGraceMs,
   resetSlowStream,
-} from '../../runtime/net/stalled-client.js';
-import { pieceBytes, splitIntoPieces, writeAndFlush } from '../../runtime/net/write-in-pieces.js';
-import { minChargedBytes } from '../../runtime/memory/response-hold.js';
-import { prefixBytes, UnaryRequest } from './unary-request.js';
+} from '../../runtime/net/stalled-client.ts';
+import { pieceBytes, splitIntoPieces, writeAndFlush } from '../../runtime/net/write-in-pieces.ts';
+import { minChargedBytes } from '../../runtime/memory/response-hold.ts';
+import { prefixBytes, UnaryRequest } from './unary-request.ts';
 
 export type UnaryRoute = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 

@@ -2,8 +2,8 @@
 // flag and its length: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md
 import { promisify } from 'node:util';
 import { gunzip, inflate } from 'node:zlib';
-import { hardLimitFactor, messageTooLarge } from './grpc-call.js';
-import { CallError, statusCode } from './handler-types.js';
+import { hardLimitFactor, messageTooLarge } from './grpc-call.ts';
+import { CallError, statusCode } from './handler-types.ts';
 
 export const prefixBytes = 5;
 

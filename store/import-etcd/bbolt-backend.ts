@@ -2,8 +2,8 @@
 // positions, and the entries that were written later.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import type { ByteSource } from '../backup/byte-source.js';
-import { BackupRejectedError } from '../backup/errors.js';
+import type { ByteSource } from '../backup/byte-source.ts';
+import { BackupRejectedError } from '../backup/errors.ts';
 import {
   memoryBackend,
   type BucketName,
@@ -11,7 +11,7 @@ import {
   type Backend,
   type BackendView,
   type BackendWrite,
-} from '../backend/backend.js';
+} from '../backend/backend.ts';
 
 /** The first byte of an entry in memory says whether a position or a value follows. */
 const entryType = { position: 0, value: 1 } as const;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { crc32, createGunzip } from 'node:zlib';
 import type { Entry } from 'yauzl';
-import { openFile, type ByteSource } from '../backup/byte-source.js';
-import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
+import { openFile, type ByteSource } from '../backup/byte-source.ts';
+import { BackupDamagedError, BackupRejectedError } from '../backup/errors.ts';
 
 type Sink = (chunks: AsyncIterable<Buffer | string>) => Promise<void>;
 

@@ -3,20 +3,20 @@
 // WAL has unapplied writes, because importing it would lose them.
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
-import type { HardState } from '../consensus/raft/message.js';
-import type { MemberInfo } from '../member-api.js';
-import { readCounter } from '../backend/backend.js';
-import type { LogIdentity } from '../consensus/wal/record.js';
-import { openBbolt } from '../backup/bbolt-reader.js';
-import type { ByteSource } from '../backup/byte-source.js';
-import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
-import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-wal.js';
-import { readNewestSnapshotMetadata } from './etcd-snap-file.js';
-import { readMember, readMemberEntry, metaKey } from '../backup/buckets.js';
-import { withoutDigest } from '../backup/digest.js';
-import { loadEtcdState } from './load-etcd-state.js';
-import { fieldMap, getNumberField } from './proto-fields.js';
-import { decodeRequests, replayRequests, type WalRequest } from './replay-wal.js';
+import type { HardState } from '../consensus/raft/message.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { readCounter } from '../backend/backend.ts';
+import type { LogIdentity } from '../consensus/wal/record.ts';
+import { openBbolt } from '../backup/bbolt-reader.ts';
+import type { ByteSource } from '../backup/byte-source.ts';
+import { BackupDamagedError, BackupRejectedError } from '../backup/errors.ts';
+import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-wal.ts';
+import { readNewestSnapshotMetadata } from './etcd-snap-file.ts';
+import { readMember, readMemberEntry, metaKey } from '../backup/buckets.ts';
+import { withoutDigest } from '../backup/digest.ts';
+import { loadEtcdState } from './load-etcd-state.ts';
+import { fieldMap, getNumberField } from './proto-fields.ts';
+import { decodeRequests, replayRequests, type WalRequest } from './replay-wal.ts';
 
 export interface EtcdMember {
   readonly identity: LogIdentity;

@@ -2,12 +2,12 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { WireReader } from '../../runtime/protobuf/wire-reader.js';
-import { crc32c } from '../backend/crc32c.js';
-import type { Membership } from '../consensus/raft/message.js';
-import { BackupDamagedError } from '../backup/errors.js';
-import { fieldMap, readProtoFields, getNumberField } from './proto-fields.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { WireReader } from '../../runtime/protobuf/wire-reader.ts';
+import { crc32c } from '../backend/crc32c.ts';
+import type { Membership } from '../consensus/raft/message.ts';
+import { BackupDamagedError } from '../backup/errors.ts';
+import { fieldMap, readProtoFields, getNumberField } from './proto-fields.ts';
 
 export interface EtcdSnapshotMetadata {
   readonly index: number;

@@ -6,12 +6,12 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { HardState } from '../consensus/raft/message.js';
-import { crc32c } from '../backend/crc32c.js';
-import { openFile, type ByteSource } from '../backup/byte-source.js';
-import { BackupDamagedError } from '../backup/errors.js';
-import { fieldMap, getNumberField } from './proto-fields.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { HardState } from '../consensus/raft/message.ts';
+import { crc32c } from '../backend/crc32c.ts';
+import { openFile, type ByteSource } from '../backup/byte-source.ts';
+import { BackupDamagedError } from '../backup/errors.ts';
+import { fieldMap, getNumberField } from './proto-fields.ts';
 
 export interface EtcdLog {
   readonly memberId: bigint;

@@ -1,13 +1,13 @@
 // Loads a state machine over etcd's database file, which is only read.
-import { systemClock } from '../../runtime/time/clock.js';
-import { openBbolt } from '../backup/bbolt-reader.js';
-import { metaKey, revisionImpliedBy, validateEntry } from '../backup/buckets.js';
-import type { ByteSource } from '../backup/byte-source.js';
-import { withoutDigest } from '../backup/digest.js';
-import { BackupRejectedError } from '../backup/errors.js';
-import { encodeRevisionKey } from '../state/mvcc/revision.js';
-import { StateMachine } from '../state/state-machine.js';
-import { BboltBackend } from './bbolt-backend.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { openBbolt } from '../backup/bbolt-reader.ts';
+import { metaKey, revisionImpliedBy, validateEntry } from '../backup/buckets.ts';
+import type { ByteSource } from '../backup/byte-source.ts';
+import { withoutDigest } from '../backup/digest.ts';
+import { BackupRejectedError } from '../backup/errors.ts';
+import { encodeRevisionKey } from '../state/mvcc/revision.ts';
+import { StateMachine } from '../state/state-machine.ts';
+import { BboltBackend } from './bbolt-backend.ts';
 
 /** etcd's users and members are left out. Only a replay of the WAL needs the leases. */
 export async function loadEtcdState(

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import type { LogIdentity } from '../consensus/wal/record.js';
-import { openFile, type ByteSource } from '../backup/byte-source.js';
-import { BackupRejectedError } from '../backup/errors.js';
-import type { ImportBucketsResult } from '../backup/import-buckets.js';
-import { syncPath } from '../../runtime/files/sync-path.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { replaceMemberDir } from '../replace-member-dir.js';
+import type { LogIdentity } from '../consensus/wal/record.ts';
+import { openFile, type ByteSource } from '../backup/byte-source.ts';
+import { BackupRejectedError } from '../backup/errors.ts';
+import type { ImportBucketsResult } from '../backup/import-buckets.ts';
+import { syncPath } from '../../runtime/files/sync-path.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { replaceMemberDir } from '../replace-member-dir.ts';
 
 export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
   /** The directory that now holds etcd's original files. */
@@ -42,8 +42,8 @@ async function convertMember(
   staging: string,
 ): Promise<ImportBucketsResult & LogIdentity> {
   // Every start loads this file, and few of them need these modules.
-  const { readEtcdMember } = await import('./etcd-member.js');
-  const { populateMemberDir } = await import('../backup/restore.js');
+  const { readEtcdMember } = await import('./etcd-member.ts');
+  const { populateMemberDir } = await import('../backup/restore.ts');
   const source = openFile(join(member, 'snap', 'db'));
   try {
     const { identity, hardState, index, term, members } = await readEtcdMember(member, source);

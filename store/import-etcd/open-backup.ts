@@ -2,29 +2,29 @@
 // read. Values stay in the file, so memory use depends on the number of keys and not on their size.
 import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { DatabaseFiles } from '../backend/database-files.js';
-import { hasLmdbHeader } from '../backend/meta-pages.js';
-import { openFile, withProgress, type ByteSource } from '../backup/byte-source.js';
-import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
-import { checkDigest, hasDigest } from '../backup/digest.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { DatabaseFiles } from '../backend/database-files.ts';
+import { hasLmdbHeader } from '../backend/meta-pages.ts';
+import { openFile, withProgress, type ByteSource } from '../backup/byte-source.ts';
+import { BackupDamagedError, BackupRejectedError } from '../backup/errors.ts';
+import { checkDigest, hasDigest } from '../backup/digest.ts';
 import {
   describeOtherFormat,
   gzipMagic,
   hasMagic,
   readHeader,
   zipMagic,
-} from '../backup/other-formats.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import type { KeyValueStore } from '../kv.js';
-import { StateMachine } from '../state/state-machine.js';
-import { hasBboltHeader, requireUnused } from './migrate-data-dir.js';
-import { copyOwnBackend } from '../backup/copy-own-backend.js';
-import { decompress } from './decompress.js';
-import { readUnappliedRequests } from './etcd-member.js';
-import { loadEtcdState } from './load-etcd-state.js';
-import { isReplayable, replayRequests, type WalRequest } from './replay-wal.js';
-import { StoreError } from '../errors.js';
+} from '../backup/other-formats.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import type { KeyValueStore } from '../kv.ts';
+import { StateMachine } from '../state/state-machine.ts';
+import { hasBboltHeader, requireUnused } from './migrate-data-dir.ts';
+import { copyOwnBackend } from '../backup/copy-own-backend.ts';
+import { decompress } from './decompress.ts';
+import { readUnappliedRequests } from './etcd-member.ts';
+import { loadEtcdState } from './load-etcd-state.ts';
+import { isReplayable, replayRequests, type WalRequest } from './replay-wal.ts';
+import { StoreError } from '../errors.ts';
 
 export interface OpenBackupOptions {
   /**

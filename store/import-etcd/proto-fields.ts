@@ -1,6 +1,6 @@
 // Reads the fields of the few protobuf messages in etcd's WAL and snapshot files.
 import { Buffer } from 'node:buffer';
-import { WireReader, wireType } from '../../runtime/protobuf/wire-reader.js';
+import { WireReader, wireType } from '../../runtime/protobuf/wire-reader.ts';
 
 export interface ProtoField {
   readonly number: number;

@@ -2,12 +2,12 @@
 // an etcd that stopped cleanly can also be behind its WAL: etcd 3.4 saves its applied index only
 // with a changed key, and not after a compaction, a lease grant or a transaction that failed.
 import type { Buffer } from 'node:buffer';
-import { messageType } from '../etcd-server/codec.js';
-import { parseTxnRequest, toDeleteOp, toPutOp } from '../etcd-server/services/kv-requests.js';
-import type { Op } from '../kv.js';
-import type { Command, StateMachine } from '../state/state-machine.js';
-import type { EtcdEntry } from './etcd-wal.js';
-import { readProtoFields } from './proto-fields.js';
+import { messageType } from '../etcd-server/codec.ts';
+import { parseTxnRequest, toDeleteOp, toPutOp } from '../etcd-server/services/kv-requests.ts';
+import type { Op } from '../kv.ts';
+import type { Command, StateMachine } from '../state/state-machine.ts';
+import type { EtcdEntry } from './etcd-wal.ts';
+import { readProtoFields } from './proto-fields.ts';
 
 /** A request that changes keys or leases, an alarm request, or another change, such as to a user. */
 export type WalRequest = Command | { readonly type: 'alarm-change' | 'other' };

@@ -2,20 +2,20 @@
 // a running one. The rules and messages follow etcd. All initial members need the same flags,
 // because IDs are derived from them. A joining member learns its ID from its peers. A member that
 // lost its data cannot return under its old ID, because it has lost its votes.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { PublishedSettings } from '../cluster-operations.js';
-import type { PeerReply } from '../consensus/peer-request.js';
-import { StoreError } from '../errors.js';
-import { olderReleaseAdvice } from '../recovery-advice.js';
-import { historyIdWrite, partialHistoryId } from '../state/history-id.js';
-import { hasStarted, memberWrite } from '../state/members.js';
-import type { MemberInfo } from '../member-api.js';
-import { computeClusterId, computeMemberId } from '../consensus/identity.js';
-import { scaleToElection } from '../consensus/limits.js';
-import type { ReplicaStart } from '../consensus/replica-deps.js';
-import type { Transport } from '../consensus/transport.js';
-import type { MemberSettings } from './options.js';
-import { sameUrls } from './peer-urls.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { PublishedSettings } from '../cluster-operations.ts';
+import type { PeerReply } from '../consensus/peer-request.ts';
+import { StoreError } from '../errors.ts';
+import { olderReleaseAdvice } from '../recovery-advice.ts';
+import { historyIdWrite, partialHistoryId } from '../state/history-id.ts';
+import { hasStarted, memberWrite } from '../state/members.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { computeClusterId, computeMemberId } from '../consensus/identity.ts';
+import { scaleToElection } from '../consensus/limits.ts';
+import type { ReplicaStart } from '../consensus/replica-deps.ts';
+import type { Transport } from '../consensus/transport.ts';
+import type { MemberSettings } from './options.ts';
+import { sameUrls } from './peer-urls.ts';
 
 /** The cluster flags are inconsistent with each other, the data directory or the peers. */
 export class BootstrapError extends Error {

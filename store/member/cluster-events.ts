@@ -1,5 +1,5 @@
 // Cluster events as observed by one member, for the operator's log.
-import type { MemberInfo } from '../member-api.js';
+import type { MemberInfo } from '../member-api.ts';
 
 export interface ClusterIdentity {
   readonly clusterId: bigint;

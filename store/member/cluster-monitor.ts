@@ -1,17 +1,17 @@
 // Observes the cluster and emits ClusterEvents. It checks on every change of leader or role, and
 // once a second. An outage is reported once, and again if the set of unreachable members changes.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { MemberInfo } from '../member-api.js';
-import type { MemberId } from '../consensus/raft/message.js';
-import type { Replica } from '../consensus/replica.js';
-import type { Transport } from '../consensus/transport.js';
-import type { ClusterEvent } from './cluster-events.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { MemberInfo } from '../member-api.ts';
+import type { MemberId } from '../consensus/raft/message.ts';
+import type { Replica } from '../consensus/replica.ts';
+import type { Transport } from '../consensus/transport.ts';
+import type { ClusterEvent } from './cluster-events.ts';
 import type {
   FailedSnapshotTransfer,
   SnapshotTransfer,
   TransportObserver,
-} from './observed-transport.js';
-import { isDialable, sameAddresses } from './peer-urls.js';
+} from './observed-transport.ts';
+import { isDialable, sameAddresses } from './peer-urls.ts';
 
 export interface ClusterMonitorDeps {
   readonly replica: Replica;

@@ -1,8 +1,8 @@
 // Implements etcd's Cluster API on one member. Membership changes are forwarded to the leader.
-import type { Caller, ClusterAdmin, MemberInfo } from '../member-api.js';
-import type { PeerReply, PeerRequest } from '../consensus/peer-request.js';
-import { normalizePeerUrls } from './peer-urls.js';
-import { rejectIfLearner, type MemberDeps } from './member-deps.js';
+import type { Caller, ClusterAdmin, MemberInfo } from '../member-api.ts';
+import type { PeerReply, PeerRequest } from '../consensus/peer-request.ts';
+import { normalizePeerUrls } from './peer-urls.ts';
+import { rejectIfLearner, type MemberDeps } from './member-deps.ts';
 
 type MembersReply = PeerReply & { readonly type: 'members' };
 

@@ -1,7 +1,7 @@
 // The metrics that a member updates as events happen. metrics.ts computes the rest at scrape time.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError, type StoreErrorCode } from '../errors.js';
-import { BucketCounts, metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError, type StoreErrorCode } from '../errors.ts';
+import { BucketCounts, metric, type MetricFamily } from '../../runtime/metrics/metrics.ts';
 
 /** Errors that mean that a proposal was never submitted, or that its outcome is unknown. */
 const failures: readonly StoreErrorCode[] = [

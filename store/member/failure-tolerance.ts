@@ -1,6 +1,6 @@
 // Counts how many more voters may fail. After any such failures, one of the remaining voters must
 // be connected to a quorum, or no leader can be elected.
-import type { MemberStatus } from '../cluster-operations.js';
+import type { MemberStatus } from '../cluster-operations.ts';
 
 /** @param dependable the voters that count toward a quorum, of `voterCount` in all. */
 export function computeFailureTolerance(

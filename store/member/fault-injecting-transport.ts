@@ -1,11 +1,11 @@
 // A Transport decorator for fault injection, which also reports each message to the console. A
 // partition or a cut link drops all traffic in both directions. Followers' append acknowledgements
 // can also be held back and released later.
-import { fieldsOf } from '../consensus/raft/inspect.js';
-import type { MemberId, Message } from '../consensus/raft/message.js';
-import type { Transport, TransportHandlers } from '../consensus/transport.js';
-import { StoreError } from '../errors.js';
-import type { FaultInjector } from '../fault-injection.js';
+import { fieldsOf } from '../consensus/raft/inspect.ts';
+import type { MemberId, Message } from '../consensus/raft/message.ts';
+import type { Transport, TransportHandlers } from '../consensus/transport.ts';
+import { StoreError } from '../errors.ts';
+import type { FaultInjector } from '../fault-injection.ts';
 
 export function faultInjectingTransport(transport: Transport, faults: FaultInjector): Transport {
   const { observer } = faults;

@@ -3,14 +3,14 @@
 //
 // A stall is measured by counting polls instead of reading the clock. A blocked event loop or a
 // paused process delays the polls too, so neither looks like a stalled disk.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
-import { computeRequestTimeoutMs } from '../consensus/limits.js';
-import type { Replica } from '../consensus/replica.js';
-import { StoreError } from '../errors.js';
-import type { HealthProblem } from '../member-api.js';
-import { BackendUnusableError } from '../recovery-advice.js';
-import type { MemberSettings } from './options.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { metric, type MetricFamily } from '../../runtime/metrics/metrics.ts';
+import { computeRequestTimeoutMs } from '../consensus/limits.ts';
+import type { Replica } from '../consensus/replica.ts';
+import { StoreError } from '../errors.ts';
+import type { HealthProblem } from '../member-api.ts';
+import { BackendUnusableError } from '../recovery-advice.ts';
+import type { MemberSettings } from './options.ts';
 
 const pollIntervalMs = 500;
 

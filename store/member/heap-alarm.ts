@@ -4,12 +4,12 @@
 // Only a member knows when its heap has space again, so the others must not disarm this alarm as
 // they disarm the quota alarm. Its member ID is therefore inverted, which needs no new alarm type in
 // the log, in snapshots or in the etcd API.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import type { Replica } from '../consensus/replica.js';
-import type { Transport } from '../consensus/transport.js';
-import type { MemberInfo } from '../member-api.js';
-import type { MemberSettings } from './options.js';
-import { reportTaskFailure } from './task-failure.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import type { Replica } from '../consensus/replica.ts';
+import type { Transport } from '../consensus/transport.ts';
+import type { MemberInfo } from '../member-api.ts';
+import type { MemberSettings } from './options.ts';
+import { reportTaskFailure } from './task-failure.ts';
 
 interface HeapAlarmDeps {
   readonly options: MemberSettings;

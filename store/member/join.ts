@@ -7,25 +7,25 @@
 //
 // After a crash before step 3, the next attempt replaces the learner. After a later one, the member
 // resumes. The quorum changes only with the promotion, which a server that fails to start undoes.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
 import type {
   ClusterStatus,
   JoinRequest,
   JoinTarget,
   MemberStatus,
-} from '../cluster-operations.js';
-import { idleHandlers } from '../consensus/idle-handlers.js';
-import { scaleToElection } from '../consensus/limits.js';
-import type { ReplicaStart } from '../consensus/replica-deps.js';
-import type { Transport } from '../consensus/transport.js';
-import { StoreError } from '../errors.js';
-import type { MemberInfo } from '../member-api.js';
-import { randomId } from '../state/history-id.js';
-import { BootstrapError, checkSettings } from './bootstrap.js';
-import type { MemberDeps } from './member-deps.js';
-import type { MemberSettings } from './options.js';
-import { isDialable, normalizePeerUrls } from './peer-urls.js';
-import { probePeerUrl } from './probe-peer-url.js';
+} from '../cluster-operations.ts';
+import { idleHandlers } from '../consensus/idle-handlers.ts';
+import { scaleToElection } from '../consensus/limits.ts';
+import type { ReplicaStart } from '../consensus/replica-deps.ts';
+import type { Transport } from '../consensus/transport.ts';
+import { StoreError } from '../errors.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { randomId } from '../state/history-id.ts';
+import { BootstrapError, checkSettings } from './bootstrap.ts';
+import type { MemberDeps } from './member-deps.ts';
+import type { MemberSettings } from './options.ts';
+import { isDialable, normalizePeerUrls } from './peer-urls.ts';
+import { probePeerUrl } from './probe-peer-url.ts';
 
 export interface JoinDeps {
   readonly cluster: JoinTarget;

@@ -1,9 +1,9 @@
 // Implements etcd's Maintenance API on one member: status, alarms, defragmentation, hashes and
 // snapshots.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { SealKeys } from '../backup/sealed-keys.js';
-import { writeBackup } from '../backup/write-backup.js';
-import { StoreError } from '../errors.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { SealKeys } from '../backup/sealed-keys.ts';
+import { writeBackup } from '../backup/write-backup.ts';
+import { StoreError } from '../errors.ts';
 import type {
   Caller,
   HashKvResult,
@@ -11,10 +11,10 @@ import type {
   NodeMaintenance,
   NodeSnapshot,
   NodeStatus,
-} from '../member-api.js';
-import type { AlarmMember } from '../state/codec.js';
-import { rejectIfLearner, type MemberDeps } from './member-deps.js';
-import { quotaOf } from './options.js';
+} from '../member-api.ts';
+import type { AlarmMember } from '../state/codec.ts';
+import { rejectIfLearner, type MemberDeps } from './member-deps.ts';
+import { quotaOf } from './options.ts';
 
 export class Maintenance implements NodeMaintenance {
   /** Supplies the keys that each snapshot carries. */

@@ -1,10 +1,10 @@
 // Connects the auth API in store/auth to this member's Raft log and state machine.
 import { randomInt } from 'node:crypto';
-import { MemberAuth } from '../auth/admin.js';
-import { defaultBcryptCost, checkBcryptCost } from '../auth/passwords.js';
-import { parseTokenOption } from '../auth/token-option.js';
-import type { AuthAdmin } from '../member-api.js';
-import type { BaseMemberDeps } from './member-deps.js';
+import { MemberAuth } from '../auth/admin.ts';
+import { defaultBcryptCost, checkBcryptCost } from '../auth/passwords.ts';
+import { parseTokenOption } from '../auth/token-option.ts';
+import type { AuthAdmin } from '../member-api.ts';
+import type { BaseMemberDeps } from './member-deps.ts';
 
 /** @throws Error if an auth option or a key file is invalid. */
 export function openAuth(deps: BaseMemberDeps): AuthAdmin {

@@ -1,15 +1,15 @@
 // The dependencies shared by a member's KV, Cluster, Maintenance, Auth and leader components.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { PeerReply, PeerRequest } from '../consensus/peer-request.js';
-import type { Replica } from '../consensus/replica.js';
-import type { Transport } from '../consensus/transport.js';
-import { StoreError } from '../errors.js';
-import type { StateMachine } from '../state/state-machine.js';
-import type { ClusterEvent } from './cluster-events.js';
-import type { MemberCounters } from './counters.js';
-import type { MemberHealth } from './health.js';
-import type { MemberSettings } from './options.js';
-import type { Proposer } from './proposer.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { PeerReply, PeerRequest } from '../consensus/peer-request.ts';
+import type { Replica } from '../consensus/replica.ts';
+import type { Transport } from '../consensus/transport.ts';
+import { StoreError } from '../errors.ts';
+import type { StateMachine } from '../state/state-machine.ts';
+import type { ClusterEvent } from './cluster-events.ts';
+import type { MemberCounters } from './counters.ts';
+import type { MemberHealth } from './health.ts';
+import type { MemberSettings } from './options.ts';
+import type { Proposer } from './proposer.ts';
 
 export interface BaseMemberDeps {
   readonly options: MemberSettings;

@@ -2,11 +2,11 @@
 // another place.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LmdbOptions } from '../backend/lmdb-backend.js';
-import { ensureDirectory } from '../data-dir.js';
-import type { BackendStorage } from '../consensus/backend-storage.js';
-import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
-import { nodeDisk, type SyncWrapper, type WalDisk } from '../consensus/wal/disk.js';
+import type { LmdbOptions } from '../backend/lmdb-backend.ts';
+import { ensureDirectory } from '../data-dir.ts';
+import type { BackendStorage } from '../consensus/backend-storage.ts';
+import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.ts';
+import { nodeDisk, type SyncWrapper, type WalDisk } from '../consensus/wal/disk.ts';
 
 export interface MemberStorage {
   /** The file names in the WAL's directory, which may not exist yet. */

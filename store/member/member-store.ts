@@ -3,8 +3,8 @@
 // applied, and in the same event-loop iteration as a read, so that no role change can come in
 // between.
 import assert from 'node:assert/strict';
-import { checkLeaseKeys, checkTxnAccess } from '../auth/permission-checks.js';
-import { StoreError } from '../errors.js';
+import { checkLeaseKeys, checkTxnAccess } from '../auth/permission-checks.ts';
+import { StoreError } from '../errors.ts';
 import {
   leaderTermKey,
   isReadOnly,
@@ -18,13 +18,13 @@ import {
   type Txn,
   type TxnResult,
   type WatchQuery,
-} from '../kv.js';
-import { checkRangeQuery, checkTxn } from '../state/mvcc/txn-validation.js';
-import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.js';
-import { guardRecoveryKey, recoveryKeyRecordKey } from '../recovery-key-guard.js';
-import { rejectIfLearner, type MemberDeps } from './member-deps.js';
-import type { Command } from '../state/command.js';
-import { quotaOf } from './options.js';
+} from '../kv.ts';
+import { checkRangeQuery, checkTxn } from '../state/mvcc/txn-validation.ts';
+import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.ts';
+import { guardRecoveryKey, recoveryKeyRecordKey } from '../recovery-key-guard.ts';
+import { rejectIfLearner, type MemberDeps } from './member-deps.ts';
+import type { Command } from '../state/command.ts';
+import { quotaOf } from './options.ts';
 
 export class MemberStore implements MemberKeyValueStore {
   readonly #deps: MemberDeps;

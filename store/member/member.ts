@@ -2,17 +2,17 @@
 // with the leader's duties. Create one with openMember(). See docs/internals/architecture.md for its
 // durability guarantees.
 import assert from 'node:assert/strict';
-import { shellQuote } from '../../runtime/shell/shell-quote.js';
-import { listsMember } from '../backup/lists-member.js';
-import { scheduleMetrics } from '../backup/schedule-metrics.js';
-import { SnapshotScheduler } from '../backup/schedule.js';
-import type { SealKeys } from '../backup/sealed-keys.js';
-import { sleep } from '../../runtime/time/clock.js';
-import type { ClusterOperations, PeerSettings } from '../cluster-operations.js';
-import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.js';
-import { StoreError } from '../errors.js';
-import type { Revision } from '../kv.js';
-import type { MetricFamily } from '../../runtime/metrics/metrics.js';
+import { shellQuote } from '../../runtime/shell/shell-quote.ts';
+import { listsMember } from '../backup/lists-member.ts';
+import { scheduleMetrics } from '../backup/schedule-metrics.ts';
+import { SnapshotScheduler } from '../backup/schedule.ts';
+import type { SealKeys } from '../backup/sealed-keys.ts';
+import { sleep } from '../../runtime/time/clock.ts';
+import type { ClusterOperations, PeerSettings } from '../cluster-operations.ts';
+import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.ts';
+import { StoreError } from '../errors.ts';
+import type { Revision } from '../kv.ts';
+import type { MetricFamily } from '../../runtime/metrics/metrics.ts';
 import type {
   AuthAdmin,
   Caller,
@@ -24,30 +24,30 @@ import type {
   MemberRaftStatus,
   MemberKeyValueStore,
   MemberApi,
-} from '../member-api.js';
-import type { ResetKeyValue } from '../state/command.js';
-import { Cluster } from './cluster.js';
-import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.js';
-import { syncHeapAlarm } from './heap-alarm.js';
-import { requestRole } from './join.js';
-import { forwardToLeader } from './leader/forward-to-leader.js';
-import { HashCheck } from './leader/hash-check.js';
-import { Leader } from './leader/leader.js';
-import { Maintenance } from './maintenance.js';
-import { openAuth } from './member-auth.js';
-import { MemberStore } from './member-store.js';
-import { memberMetrics, peerMetrics } from './metrics.js';
-import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
-import { Operations } from './operations.js';
-import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
-import { reportTaskFailure } from './task-failure.js';
-import { reportSpace } from './notices.js';
-import { readPeerSettings } from './peer-settings.js';
-import { reportSettingDifferences } from './setting-differences.js';
-import { openSnapshotFiles, type SnapshotFiles } from './snapshot-files.js';
-import type { Target } from './start/start-inputs.js';
-import { MembershipGuard } from './start/membership-guard.js';
-import { verifyDaily } from './verify-daily.js';
+} from '../member-api.ts';
+import type { ResetKeyValue } from '../state/command.ts';
+import { Cluster } from './cluster.ts';
+import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.ts';
+import { syncHeapAlarm } from './heap-alarm.ts';
+import { requestRole } from './join.ts';
+import { forwardToLeader } from './leader/forward-to-leader.ts';
+import { HashCheck } from './leader/hash-check.ts';
+import { Leader } from './leader/leader.ts';
+import { Maintenance } from './maintenance.ts';
+import { openAuth } from './member-auth.ts';
+import { MemberStore } from './member-store.ts';
+import { memberMetrics, peerMetrics } from './metrics.ts';
+import type { MemberDeps, BaseMemberDeps } from './member-deps.ts';
+import { Operations } from './operations.ts';
+import { publishAttributes, reconcilePeerUrls } from './publish-attributes.ts';
+import { reportTaskFailure } from './task-failure.ts';
+import { reportSpace } from './notices.ts';
+import { readPeerSettings } from './peer-settings.ts';
+import { reportSettingDifferences } from './setting-differences.ts';
+import { openSnapshotFiles, type SnapshotFiles } from './snapshot-files.ts';
+import type { Target } from './start/start-inputs.ts';
+import { MembershipGuard } from './start/membership-guard.ts';
+import { verifyDaily } from './verify-daily.ts';
 
 const promotionPollMs = 100;
 

@@ -1,9 +1,9 @@
 // A member's Prometheus metrics, under etcd's names. docs/guides/work-with-etcd.md lists the ones that are missing.
-import { metric, type MetricFamily } from '../../runtime/metrics/metrics.js';
-import type { HashCheck } from './leader/hash-check.js';
-import { alarmMetric } from '../alarm-metric.js';
-import type { BaseMemberDeps } from './member-deps.js';
-import { heapMetrics } from '../../runtime/memory/memory.js';
+import { metric, type MetricFamily } from '../../runtime/metrics/metrics.ts';
+import type { HashCheck } from './leader/hash-check.ts';
+import { alarmMetric } from '../alarm-metric.ts';
+import type { BaseMemberDeps } from './member-deps.ts';
+import { heapMetrics } from '../../runtime/memory/memory.ts';
 
 export function memberMetrics(deps: BaseMemberDeps): readonly MetricFamily[] {
   return [

@@ -1,8 +1,8 @@
 // Warnings for the operator that, unlike cluster events, also concern a member without peers.
-import { sleep, type Clock } from '../../runtime/time/clock.js';
-import { isNearLimit } from '../../runtime/metrics/near-limit.js';
-import type { BaseMemberDeps } from './member-deps.js';
-import type { MemberOptions } from './options.js';
+import { sleep, type Clock } from '../../runtime/time/clock.ts';
+import { isNearLimit } from '../../runtime/metrics/near-limit.ts';
+import type { BaseMemberDeps } from './member-deps.ts';
+import type { MemberOptions } from './options.ts';
 
 const pollIntervalMs = 1_000;
 const quotaWarningIntervalMs = 3_600_000;

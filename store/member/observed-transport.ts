@@ -1,10 +1,10 @@
 // A Transport decorator that reports membership changes, failed connections, completed snapshot
 // transfers and snapshots that could not be stored.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { MemberId } from '../consensus/raft/message.js';
-import { SnapshotRejectedError } from '../consensus/snapshot/receiver.js';
-import type { Transport } from '../consensus/transport.js';
-import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { MemberId } from '../consensus/raft/message.ts';
+import { SnapshotRejectedError } from '../consensus/snapshot/receiver.ts';
+import type { Transport } from '../consensus/transport.ts';
+import type { ClusterEvent, ClusterIdentity } from './cluster-events.ts';
 
 export interface SnapshotTransfer {
   readonly type: 'snapshot-sent' | 'snapshot-received';

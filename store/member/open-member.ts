@@ -2,31 +2,31 @@
 // waits until it is ready. As in etcd, a member is ready when it has a leader, has caught up and has
 // published its name.
 import { setMaxListeners } from 'node:events';
-import { sleep, systemClock, type Clock } from '../../runtime/time/clock.js';
-import { openReplica } from '../consensus/open-replica.js';
-import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/replica-deps.js';
-import { memoryBackend } from '../backend/backend.js';
-import { memoryBackendStorage } from '../consensus/backend-storage.js';
-import { noTransport, type Transport } from '../consensus/transport.js';
-import { lockDataDir, syncDataSubdirectory } from '../data-dir.js';
-import { finishReplacement, rejectUnfinishedReplacement } from '../replace-member-dir.js';
-import { StoreError } from '../errors.js';
-import { ClusterMonitor } from './cluster-monitor.js';
-import type { ClusterEvent } from './cluster-events.js';
-import { MemberCounters } from './counters.js';
-import { MemberHealth } from './health.js';
-import { Member } from './member.js';
-import { dataDirStorage, type MemberStorage } from './member-storage.js';
-import { SlowSyncReporter } from './notices.js';
-import { observedTransport } from './observed-transport.js';
-import { faultInjectingTransport } from './fault-injecting-transport.js';
-import { resolveMemberSettings, type MemberOptions, type MemberSettings } from './options.js';
-import { Proposer } from './proposer.js';
-import type { Target } from './start/start-inputs.js';
-import { startReplica } from './start/start-replica.js';
-import { scheduler } from '../../runtime/scheduler/scheduler.js';
-import { openSnapshotFiles } from './snapshot-files.js';
-import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.js';
+import { sleep, systemClock, type Clock } from '../../runtime/time/clock.ts';
+import { openReplica } from '../consensus/open-replica.ts';
+import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/replica-deps.ts';
+import { memoryBackend } from '../backend/backend.ts';
+import { memoryBackendStorage } from '../consensus/backend-storage.ts';
+import { noTransport, type Transport } from '../consensus/transport.ts';
+import { lockDataDir, syncDataSubdirectory } from '../data-dir.ts';
+import { finishReplacement, rejectUnfinishedReplacement } from '../replace-member-dir.ts';
+import { StoreError } from '../errors.ts';
+import { ClusterMonitor } from './cluster-monitor.ts';
+import type { ClusterEvent } from './cluster-events.ts';
+import { MemberCounters } from './counters.ts';
+import { MemberHealth } from './health.ts';
+import { Member } from './member.ts';
+import { dataDirStorage, type MemberStorage } from './member-storage.ts';
+import { SlowSyncReporter } from './notices.ts';
+import { observedTransport } from './observed-transport.ts';
+import { faultInjectingTransport } from './fault-injecting-transport.ts';
+import { resolveMemberSettings, type MemberOptions, type MemberSettings } from './options.ts';
+import { Proposer } from './proposer.ts';
+import type { Target } from './start/start-inputs.ts';
+import { startReplica } from './start/start-replica.ts';
+import { scheduler } from '../../runtime/scheduler/scheduler.ts';
+import { openSnapshotFiles } from './snapshot-files.ts';
+import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
 
 /**
  * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are
@@ -53,7 +53,7 @@ async function lockAndStart(options: MemberOptions): Promise<Member> {
     if (dataDir !== undefined) {
       finishReplacement(dataDir);
       rejectUnfinishedReplacement(dataDir);
-      await (await import('../import-etcd/migrate-data-dir.js')).migrateEtcdDataDir(dataDir);
+      await (await import('../import-etcd/migrate-data-dir.ts')).migrateEtcdDataDir(dataDir);
       if (settings.waitsForDisk) syncDataSubdirectory(dataDir, 'member');
     }
     const { member, target } = await buildMember(settings, unlock);
@@ -179,7 +179,7 @@ async function openStorage(
   if (storage === undefined) {
     const backend = memoryBackend();
     if (initialRevision !== undefined) {
-      const { revisionBumpWrites } = await import('../backup/import-buckets.js');
+      const { revisionBumpWrites } = await import('../backup/import-buckets.ts');
       await backend.commit(revisionBumpWrites(initialRevision));
     }
     return { disk: undefined, backendStorage: memoryBackendStorage(backend) };

@@ -1,6 +1,6 @@
 // Implements ClusterOperations on one member, which asks the others for their state.
-import { sleep } from '../../runtime/time/clock.js';
-import { compareAscending } from '../../runtime/collections/compare.js';
+import { sleep } from '../../runtime/time/clock.ts';
+import { compareAscending } from '../../runtime/collections/compare.ts';
 import {
   refuse,
   type ChangeOutcome,
@@ -9,16 +9,16 @@ import {
   type JoinRequest,
   type MemberReport,
   type MemberStatus,
-} from '../cluster-operations.js';
-import { formatId } from '../consensus/identity.js';
-import { scaleToElection } from '../consensus/limits.js';
-import { StoreError } from '../errors.js';
-import type { MemberInfo } from '../member-api.js';
-import { randomId } from '../state/history-id.js';
-import { findUnreachableVoters } from './cluster-monitor.js';
-import { computeFailureTolerance } from './failure-tolerance.js';
-import { healthySinceMs } from './leader/reconfiguration.js';
-import type { BaseMemberDeps, MemberDeps } from './member-deps.js';
+} from '../cluster-operations.ts';
+import { formatId } from '../consensus/identity.ts';
+import { scaleToElection } from '../consensus/limits.ts';
+import { StoreError } from '../errors.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { randomId } from '../state/history-id.ts';
+import { findUnreachableVoters } from './cluster-monitor.ts';
+import { computeFailureTolerance } from './failure-tolerance.ts';
+import { healthySinceMs } from './leader/reconfiguration.ts';
+import type { BaseMemberDeps, MemberDeps } from './member-deps.ts';
 
 const reportTimeoutMs = 2_000;
 

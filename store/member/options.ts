@@ -1,17 +1,17 @@
 // The options of a member and their defaults, which follow etcd's.
-import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
-import type { SnapshotSchedule } from '../backup/schedule.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
-import type { JoinTarget, SharedSettings } from '../cluster-operations.js';
-import { defaultElectionMs } from '../consensus/limits.js';
-import type { Transport } from '../consensus/transport.js';
-import type { FaultInjector } from '../fault-injection.js';
-import { resolveQuotaBytes } from '../state/quota.js';
-import type { Tracer } from '../trace.js';
-import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
-import type { MemberStorage } from './member-storage.js';
-import type { Memory } from '../../runtime/memory/memory.js';
+import { defaultMemberName, defaultPeerUrl } from '../member-defaults.ts';
+import type { SnapshotSchedule } from '../backup/schedule.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { AutoCompactionPolicy } from './leader/auto-compaction.ts';
+import type { JoinTarget, SharedSettings } from '../cluster-operations.ts';
+import { defaultElectionMs } from '../consensus/limits.ts';
+import type { Transport } from '../consensus/transport.ts';
+import type { FaultInjector } from '../fault-injection.ts';
+import { resolveQuotaBytes } from '../state/quota.ts';
+import type { Tracer } from '../trace.ts';
+import type { ClusterEvent, ClusterIdentity } from './cluster-events.ts';
+import type { MemberStorage } from './member-storage.ts';
+import type { Memory } from '../../runtime/memory/memory.ts';
 
 type MemberNotice =
   | 'store quota is near'

@@ -1,8 +1,8 @@
 // Asks the other members for the settings that they publish.
-import type { PeerSettings } from '../cluster-operations.js';
-import { scaleToElection } from '../consensus/limits.js';
-import { StoreError } from '../errors.js';
-import type { BaseMemberDeps } from './member-deps.js';
+import type { PeerSettings } from '../cluster-operations.ts';
+import { scaleToElection } from '../consensus/limits.ts';
+import { StoreError } from '../errors.ts';
+import type { BaseMemberDeps } from './member-deps.ts';
 
 const timeoutMs = 2_000;
 

@@ -1,5 +1,5 @@
 // Validates peer URLs. They are sorted, because member IDs are derived from them.
-import { StoreError } from '../errors.js';
+import { StoreError } from '../errors.ts';
 
 const tcpUrlPattern = /^https?:\/\/(?:\[[\da-f:.]+(?:%[^\]/]+)?\]|[^\s/?#@:[\]]+):(\d{1,5})\/?$/i;
 const unixUrlPattern = /^unixs?:\/\/./;

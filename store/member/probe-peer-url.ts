@@ -1,11 +1,11 @@
 // Checks that the expected member listens at a peer URL.
-import { errorMessage } from '../../runtime/text/error-message.js';
-import type { PublishedSettings } from '../cluster-operations.js';
-import { scaleToElection } from '../consensus/limits.js';
-import type { PeerReply } from '../consensus/peer-request.js';
-import type { Transport } from '../consensus/transport.js';
-import { StoreError } from '../errors.js';
-import { BootstrapError, requireCompatibleSender } from './bootstrap.js';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import type { PublishedSettings } from '../cluster-operations.ts';
+import { scaleToElection } from '../consensus/limits.ts';
+import type { PeerReply } from '../consensus/peer-request.ts';
+import type { Transport } from '../consensus/transport.ts';
+import { StoreError } from '../errors.ts';
+import { BootstrapError, requireCompatibleSender } from './bootstrap.ts';
 
 /** This is below the request timeout, so that the leader's verdict reaches the member that asked. */
 const timeoutMs = 2_000;

@@ -1,15 +1,15 @@
 // Proposes commands after checking them against the backend quota and the heap.
-import { spareBytes } from '../backend/backend.js';
-import type { Replica } from '../consensus/replica.js';
-import type { Transport } from '../consensus/transport.js';
-import { heapFullError, StoreError } from '../errors.js';
-import type { Txn } from '../kv.js';
-import type { Command, CommandResult } from '../state/command.js';
-import { onlyUpdates } from '../state/only-updates.js';
-import { quotaCost } from '../state/quota.js';
-import type { MemberCounters } from './counters.js';
-import { findMemberWithFullHeap, listHeapAlarms } from './heap-alarm.js';
-import { quotaOf, type MemberSettings } from './options.js';
+import { spareBytes } from '../backend/backend.ts';
+import type { Replica } from '../consensus/replica.ts';
+import type { Transport } from '../consensus/transport.ts';
+import { heapFullError, StoreError } from '../errors.ts';
+import type { Txn } from '../kv.ts';
+import type { Command, CommandResult } from '../state/command.ts';
+import { onlyUpdates } from '../state/only-updates.ts';
+import { quotaCost } from '../state/quota.ts';
+import type { MemberCounters } from './counters.ts';
+import { findMemberWithFullHeap, listHeapAlarms } from './heap-alarm.ts';
+import { quotaOf, type MemberSettings } from './options.ts';
 
 /** The NOSPACE alarm is disarmed below this fraction of the quota, so that it does not flap. */
 const disarmThreshold = 0.9;

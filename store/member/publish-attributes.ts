@@ -1,13 +1,13 @@
 // Publishes a member's name and client URLs through the Raft log. As in etcd, a member counts as
 // started and ready only after that.
-import { sleep } from '../../runtime/time/clock.js';
-import { StoreError, type StoreErrorCode } from '../errors.js';
-import type { MemberInfo } from '../member-api.js';
-import { randomId } from '../state/history-id.js';
-import { hasStarted } from '../state/members.js';
-import type { BaseMemberDeps } from './member-deps.js';
-import { isDialable, sameAddresses, sameUrls } from './peer-urls.js';
-import { probePeerUrl } from './probe-peer-url.js';
+import { sleep } from '../../runtime/time/clock.ts';
+import { StoreError, type StoreErrorCode } from '../errors.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { randomId } from '../state/history-id.ts';
+import { hasStarted } from '../state/members.ts';
+import type { BaseMemberDeps } from './member-deps.ts';
+import { isDialable, sameAddresses, sameUrls } from './peer-urls.ts';
+import { probePeerUrl } from './probe-peer-url.ts';
 
 /** Errors from an election or from overload, which are retried. */
 const transientCodes: readonly StoreErrorCode[] = [

@@ -1,8 +1,8 @@
 // Warns when another member's settings differ from this one's. A running member never stops for
 // that, because an upgrade and the rotation of a key pass through members that differ.
-import { sleep } from '../../runtime/time/clock.js';
-import type { ClusterOperations } from '../cluster-operations.js';
-import type { BaseMemberDeps } from './member-deps.js';
+import { sleep } from '../../runtime/time/clock.ts';
+import type { ClusterOperations } from '../cluster-operations.ts';
+import type { BaseMemberDeps } from './member-deps.ts';
 
 const intervalMs = 60_000;
 

@@ -1,8 +1,8 @@
 // Connects a member's options to the directory of its scheduled snapshots.
 import { join } from 'node:path';
-import { SnapshotDirectory } from '../backup/snapshot-directory.js';
-import { SnapshotSpace } from '../backup/snapshot-space.js';
-import type { MemberOptions } from './options.js';
+import { SnapshotDirectory } from '../backup/snapshot-directory.ts';
+import { SnapshotSpace } from '../backup/snapshot-space.ts';
+import type { MemberOptions } from './options.ts';
 
 export interface SnapshotFiles {
   readonly directory: SnapshotDirectory;

@@ -1,6 +1,6 @@
 // Decides which errors of a member's background tasks are reported.
-import { StoreError, type StoreErrorCode } from '../errors.js';
-import type { MemberOptions } from './options.js';
+import { StoreError, type StoreErrorCode } from '../errors.ts';
+import type { MemberOptions } from './options.ts';
 
 /** Elections and shutdown are logged already, and a client may revoke a lease just as it expires. */
 const expectedCodes: readonly StoreErrorCode[] = [

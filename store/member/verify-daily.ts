@@ -1,8 +1,8 @@
 // Looks for damage in the database while the member runs. Without this, damage would show only at
 // a backup or a restart, which can be months later, when every intact backup has expired.
-import { sleep } from '../../runtime/time/clock.js';
-import type { BaseMemberDeps } from './member-deps.js';
-import { reportTaskFailure } from './task-failure.js';
+import { sleep } from '../../runtime/time/clock.ts';
+import type { BaseMemberDeps } from './member-deps.ts';
+import { reportTaskFailure } from './task-failure.ts';
 
 const intervalMs = 24 * 60 * 60 * 1_000;
 

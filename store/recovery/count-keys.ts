@@ -1,10 +1,10 @@
 // Counts the live keys of a snapshot. Unlike `snapshot status`, it keeps few of their names in
 // memory, because the versions and the last compaction say enough about most entries.
-import { keyToString } from '../backend/sorted-map.js';
-import type { BboltFile } from '../backup/bbolt-reader.js';
-import { metaKey, revisionImpliedBy } from '../backup/buckets.js';
-import { decodeKeyValue } from '../state/codec.js';
-import { parseRevisionKey } from '../state/mvcc/revision.js';
+import { keyToString } from '../backend/sorted-map.ts';
+import type { BboltFile } from '../backup/bbolt-reader.ts';
+import { metaKey, revisionImpliedBy } from '../backup/buckets.ts';
+import { decodeKeyValue } from '../state/codec.ts';
+import { parseRevisionKey } from '../state/mvcc/revision.ts';
 
 export function countKeys(file: BboltFile): number {
   const meta = [...(file.entries('meta') ?? [])];

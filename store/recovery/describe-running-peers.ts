@@ -1,9 +1,9 @@
 // Checks that the old cluster has stopped. A recovery has no peer certificates, so it cannot ask a
 // peer who it is, and any server that accepts a connection at a peer URL counts as that peer.
 import { connect } from 'node:net';
-import { hostAndPort } from '../../runtime/net/host-and-port.js';
-import { printable } from '../../runtime/text/sanitize.js';
-import type { MemberInfo } from '../member-api.js';
+import { hostAndPort } from '../../runtime/net/host-and-port.ts';
+import { printable } from '../../runtime/text/sanitize.ts';
+import type { MemberInfo } from '../member-api.ts';
 
 const connectTimeoutMs = 3_000;
 

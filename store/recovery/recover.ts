@@ -3,22 +3,22 @@
 // replacement that was interrupted is finished or discarded.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { defaultMemberName, defaultPeerUrl } from '../member-defaults.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import type { BackendWrite } from '../backend/backend.js';
-import { openLmdbBackend } from '../backend/lmdb-backend.js';
-import { BackupRejectedError } from '../backup/errors.js';
-import { newClusterWrites, revisionBumpWrites } from '../backup/import-buckets.js';
-import { bootstrapHardState, createWal } from '../backup/restore.js';
-import type { SealedKeys } from '../backup/sealed-keys.js';
-import { bootstrapPosition } from '../consensus/open-replica.js';
-import { nodeDisk } from '../consensus/wal/disk.js';
-import { isLockFile } from '../data-dir.js';
-import { listReplacedData, replaceMemberDir, withDataDirLock } from '../replace-member-dir.js';
-import { historyIdWrite, partialHistoryId, randomId } from '../state/history-id.js';
-import { memberRemovalWrites } from '../state/members.js';
-import { describeRunningPeers } from './describe-running-peers.js';
-import { stageSource, type StagedData, type SourceOptions } from './stage-source.js';
+import { defaultMemberName, defaultPeerUrl } from '../member-defaults.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { BackendWrite } from '../backend/backend.ts';
+import { openLmdbBackend } from '../backend/lmdb-backend.ts';
+import { BackupRejectedError } from '../backup/errors.ts';
+import { newClusterWrites, revisionBumpWrites } from '../backup/import-buckets.ts';
+import { bootstrapHardState, createWal } from '../backup/restore.ts';
+import type { SealedKeys } from '../backup/sealed-keys.ts';
+import { bootstrapPosition } from '../consensus/open-replica.ts';
+import { nodeDisk } from '../consensus/wal/disk.ts';
+import { isLockFile } from '../data-dir.ts';
+import { listReplacedData, replaceMemberDir, withDataDirLock } from '../replace-member-dir.ts';
+import { historyIdWrite, partialHistoryId, randomId } from '../state/history-id.ts';
+import { memberRemovalWrites } from '../state/members.ts';
+import { describeRunningPeers } from './describe-running-peers.ts';
+import { stageSource, type StagedData, type SourceOptions } from './stage-source.ts';
 
 export interface RecoverOptions extends SourceOptions {
   /** Continues despite a running member of the old cluster, a foreign source, or the plan's objections. */

@@ -2,34 +2,34 @@
 // The source is only read.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '../../runtime/time/clock.js';
-import { errorMessage } from '../../runtime/text/error-message.js';
-import { openLmdbBackend } from '../backend/lmdb-backend.js';
-import { openBbolt, type BboltFile } from '../backup/bbolt-reader.js';
-import { readMemberEntry } from '../backup/buckets.js';
-import { openFile, withProgress, type ByteSource } from '../backup/byte-source.js';
-import { requireStopped } from '../backup/copy-own-backend.js';
-import { checkDigest, hasDigest, withoutDigest } from '../backup/digest.js';
-import { BackupDamagedError } from '../backup/errors.js';
-import { importBuckets } from '../backup/import-buckets.js';
-import { rejectOtherFormat } from '../backup/other-formats.js';
-import { isOwnDatabase } from '../backup/own-database.js';
-import { readSealedKeys } from '../backup/sealed-keys.js';
-import { bootstrapPosition } from '../consensus/open-replica.js';
-import { dataDirOfDatabase, isSameDirectory } from '../data-dir.js';
-import { requireUnused } from '../import-etcd/migrate-data-dir.js';
-import type { MemberInfo } from '../member-api.js';
-import { defaultPeerUrl } from '../member-defaults.js';
-import { Members } from '../state/members.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
+import { openLmdbBackend } from '../backend/lmdb-backend.ts';
+import { openBbolt, type BboltFile } from '../backup/bbolt-reader.ts';
+import { readMemberEntry } from '../backup/buckets.ts';
+import { openFile, withProgress, type ByteSource } from '../backup/byte-source.ts';
+import { requireStopped } from '../backup/copy-own-backend.ts';
+import { checkDigest, hasDigest, withoutDigest } from '../backup/digest.ts';
+import { BackupDamagedError } from '../backup/errors.ts';
+import { importBuckets } from '../backup/import-buckets.ts';
+import { rejectOtherFormat } from '../backup/other-formats.ts';
+import { isOwnDatabase } from '../backup/own-database.ts';
+import { readSealedKeys } from '../backup/sealed-keys.ts';
+import { bootstrapPosition } from '../consensus/open-replica.ts';
+import { dataDirOfDatabase, isSameDirectory } from '../data-dir.ts';
+import { requireUnused } from '../import-etcd/migrate-data-dir.ts';
+import type { MemberInfo } from '../member-api.ts';
+import { defaultPeerUrl } from '../member-defaults.ts';
+import { Members } from '../state/members.ts';
 import {
   copyDatabase,
   copyMember,
   requireSpace,
   type CopyContext,
   type StoreSummary,
-} from './copy-member.js';
-import { countKeys } from './count-keys.js';
-import { findOrigin, summarizeValues, type Origin } from './summarize-values.js';
+} from './copy-member.ts';
+import { countKeys } from './count-keys.ts';
+import { findOrigin, summarizeValues, type Origin } from './summarize-values.ts';
 
 export interface SourceOptions extends Omit<CopyContext, 'staging' | 'clock'> {
   readonly dataDir: string;

@@ -2,12 +2,12 @@
 // tell clusters apart: servers with the same flags derive the same ones, and a restore replaces
 // them. So the caller recognizes the values that do.
 import { createHash } from 'node:crypto';
-import type { BucketEntry } from '../backend/backend.js';
-import { keyToString } from '../backend/sorted-map.js';
-import type { KeyValue } from '../kv.js';
-import { recoveryKeyRecordKey } from '../recovery-key-guard.js';
-import { decodeKeyValue } from '../state/codec.js';
-import { parseRevisionKey } from '../state/mvcc/revision.js';
+import type { BucketEntry } from '../backend/backend.ts';
+import { keyToString } from '../backend/sorted-map.ts';
+import type { KeyValue } from '../kv.ts';
+import { recoveryKeyRecordKey } from '../recovery-key-guard.ts';
+import { decodeKeyValue } from '../state/codec.ts';
+import { parseRevisionKey } from '../state/mvcc/revision.ts';
 
 export interface ValueFacts {
   /** A value that is unique to a cluster and never changes. */

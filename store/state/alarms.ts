@@ -1,8 +1,8 @@
 // The alarms raised by members. They are persisted, and remain until they are deactivated.
-import type { AlarmType } from '../kv.js';
-import { decodeAlarm, encodeAlarm, type AlarmMember } from './codec.js';
-import type { Backend } from '../backend/backend.js';
-import type { WriteBuffer } from '../backend/write-buffer.js';
+import type { AlarmType } from '../kv.ts';
+import { decodeAlarm, encodeAlarm, type AlarmMember } from './codec.ts';
+import type { Backend } from '../backend/backend.ts';
+import type { WriteBuffer } from '../backend/write-buffer.ts';
 
 const noBytes = new Uint8Array(0);
 

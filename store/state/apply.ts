@@ -1,29 +1,29 @@
 // Applies one log command to the state. This is deterministic: a client error is returned as a
 // result, which is the same on every member. A command may span many event-loop iterations. Until
 // its revision is finalized, readers see the previous one.
-import { StoreError } from '../errors.js';
-import { isLeaseId, unbounded, type KeyValue, type Txn, type TxnResult } from '../kv.js';
-import { checkCommandAccess } from './command-permissions.js';
+import { StoreError } from '../errors.ts';
+import { isLeaseId, unbounded, type KeyValue, type Txn, type TxnResult } from '../kv.ts';
+import { checkCommandAccess } from './command-permissions.ts';
 import {
   UnsupportedCommandError,
   type Command,
   type CommandResult,
   type PlainResult,
   type ResetKeyValue,
-} from './command.js';
-import type { KeyEntry } from './mvcc/key-index.js';
-import type { Keyspace } from './mvcc/keyspace.js';
-import { forEachLiveKey } from './mvcc/key-iterator.js';
-import { checkAlarms } from './quota.js';
-import type { KeyValuesFilter } from './mvcc/range.js';
-import type { KeyChange } from './mvcc/recent-revisions.js';
-import type { State } from './state.js';
-import { compareKeys, stringToKey, keyToString } from '../backend/sorted-map.js';
-import { checkTxn } from './mvcc/txn-validation.js';
-import { tryShortTxn, txnSteps, type TxnContext } from './mvcc/txn.js';
-import type { WatchHub } from './watch/watch-hub.js';
-import { sortIncrementally, type Incremental } from '../../runtime/scheduler/incremental.js';
-import { entryWork, chargeWork, type WorkMeter } from './work-meter.js';
+} from './command.ts';
+import type { KeyEntry } from './mvcc/key-index.ts';
+import type { Keyspace } from './mvcc/keyspace.ts';
+import { forEachLiveKey } from './mvcc/key-iterator.ts';
+import { checkAlarms } from './quota.ts';
+import type { KeyValuesFilter } from './mvcc/range.ts';
+import type { KeyChange } from './mvcc/recent-revisions.ts';
+import type { State } from './state.ts';
+import { compareKeys, stringToKey, keyToString } from '../backend/sorted-map.ts';
+import { checkTxn } from './mvcc/txn-validation.ts';
+import { tryShortTxn, txnSteps, type TxnContext } from './mvcc/txn.ts';
+import type { WatchHub } from './watch/watch-hub.ts';
+import { sortIncrementally, type Incremental } from '../../runtime/scheduler/incremental.ts';
+import { entryWork, chargeWork, type WorkMeter } from './work-meter.ts';
 
 export interface ApplyDeps {
   readonly state: State;

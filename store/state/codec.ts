@@ -2,9 +2,9 @@
 // generated Go code does: fields in order and zero values omitted. HashKV and backups depend on
 // these exact bytes.
 import assert from 'node:assert/strict';
-import { WireReader } from '../../runtime/protobuf/wire-reader.js';
-import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.js';
-import type { AlarmType, KeyValue } from '../kv.js';
+import { WireReader } from '../../runtime/protobuf/wire-reader.ts';
+import { BackwardsWriter } from '../../runtime/protobuf/wire-writer.ts';
+import type { AlarmType, KeyValue } from '../kv.ts';
 
 const noBytes: Uint8Array = new Uint8Array(0);
 /** Tag bytes: field number << 3 | wire type (0 varint, 2 length-delimited). */

@@ -4,8 +4,8 @@ import {
   checkLeaseKeys,
   checkTxnAccess,
   type PermissionCheckDeps,
-} from '../auth/permission-checks.js';
-import type { Command } from './command.js';
+} from '../auth/permission-checks.ts';
+import type { Command } from './command.ts';
 
 /** Throws StoreError if the caller lacks permission. AuthStore checks auth commands itself. */
 export function checkCommandAccess(access: PermissionCheckDeps, command: Command): void {

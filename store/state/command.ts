@@ -1,11 +1,11 @@
 // The commands in the Raft log and their results. Applying is deterministic: a client error is an
 // 'error' result, the same on every member, and is never thrown.
-import type { AuthCommand, AuthResult } from '../auth/command.js';
-import type { StoreError } from '../errors.js';
-import type { Caller } from '../member-api.js';
-import type { MemberCommand } from './members.js';
-import type { AlarmMember } from './codec.js';
-import type { AlarmType, Lease, Revision, Txn, TxnResult } from '../kv.js';
+import type { AuthCommand, AuthResult } from '../auth/command.ts';
+import type { StoreError } from '../errors.ts';
+import type { Caller } from '../member-api.ts';
+import type { MemberCommand } from './members.ts';
+import type { AlarmMember } from './codec.ts';
+import type { AlarmType, Lease, Revision, Txn, TxnResult } from '../kv.ts';
 
 /** The log contains a command that this version cannot apply. Skipping it would diverge. */
 export class UnsupportedCommandError extends Error {

@@ -1,15 +1,15 @@
 // Computes etcd's Hash: the CRC-32C of every bucket's name and entries, in name order. It is only
 // useful for comparing files of one member. Consistent members can differ, for example because each
 // compacts at its own pace.
-import { crc32c } from '../backend/crc32c.js';
-import { committedView } from '../backend/chunked-commit.js';
+import { crc32c } from '../backend/crc32c.ts';
+import { committedView } from '../backend/chunked-commit.ts';
 import {
   bucketNames,
   type BucketName,
   type Backend,
   type BackendView,
-} from '../backend/backend.js';
-import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+} from '../backend/backend.ts';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.ts';
 
 /** These `meta` keys change without any client-visible change. */
 const ignoredMetaKeys: ReadonlySet<string> = new Set([

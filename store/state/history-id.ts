@@ -9,8 +9,8 @@
 // side then records another first start of that member. So a member announces the first starts that
 // it knows, as `ID MEMBER=START MEMBER=START`.
 import { Buffer } from 'node:buffer';
-import type { BackendWrite } from '../backend/backend.js';
-import type { MemberInfo } from '../member-api.js';
+import type { BackendWrite } from '../backend/backend.ts';
+import type { MemberInfo } from '../member-api.ts';
 
 /** The key in the `cluster` bucket. Backups omit it, because a restore starts a new history. */
 export const historyIdKey = Buffer.from('historyId');

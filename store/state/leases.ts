@@ -2,16 +2,16 @@
 // and are the same on every member. Deadlines exist only on the primary (the leader), in monotonic
 // time, and never change replicated state here: expired() only tells the primary which revokes to
 // propose. The caller must confirm leadership before proposing them.
-import type { Clock } from '../../runtime/time/clock.js';
-import { StoreError } from '../errors.js';
-import type { Lease } from '../kv.js';
-import type { LeaseAttachments } from './mvcc/keyspace.js';
-import { encodeLease, encodeLeaseKey } from './codec.js';
-import type { StoredLease } from './mvcc/index-restore.js';
-import { compareKeys } from '../backend/sorted-map.js';
-import type { WriteBuffer } from '../backend/write-buffer.js';
-import type { Incremental } from '../../runtime/scheduler/incremental.js';
-import { chargeWork, type WorkMeter } from './work-meter.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../errors.ts';
+import type { Lease } from '../kv.ts';
+import type { LeaseAttachments } from './mvcc/keyspace.ts';
+import { encodeLease, encodeLeaseKey } from './codec.ts';
+import type { StoredLease } from './mvcc/index-restore.ts';
+import { compareKeys } from '../backend/sorted-map.ts';
+import type { WriteBuffer } from '../backend/write-buffer.ts';
+import type { Incremental } from '../../runtime/scheduler/incremental.ts';
+import { chargeWork, type WorkMeter } from './work-meter.ts';
 
 export const maxLeaseTtlSeconds = 9_000_000_000;
 /** The interval between checkpoints. Only leases with more time left than this are checkpointed. */

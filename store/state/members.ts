@@ -2,15 +2,15 @@
 // Raft core knows only IDs: its configuration changes arrive here as a membership, and other
 // changes as commands. Each change returns the backend writes to commit with its log entry.
 import { Buffer } from 'node:buffer';
-import { StoreError } from '../errors.js';
-import type { Caller, MemberInfo } from '../member-api.js';
-import type { Backend, BackendWrite } from '../backend/backend.js';
+import { StoreError } from '../errors.ts';
+import type { Caller, MemberInfo } from '../member-api.ts';
+import type { Backend, BackendWrite } from '../backend/backend.ts';
 import {
   formatAnnouncement,
   historyIdKey,
   historyIdWrite,
   isCompleteHistoryId,
-} from './history-id.js';
+} from './history-id.ts';
 
 /** The cluster version reported to etcd's tools. */
 export const clusterVersion = '3.6.0';

@@ -1,6 +1,6 @@
 // Recognizes the writes that are still accepted while a heap is full, such as a Lease's renewal.
-import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.js';
-import type { Op, RangeQuery, RangeResult, Txn } from '../kv.js';
+import type { MaybePromise } from '../../runtime/concurrency/maybe-promise.ts';
+import type { Op, RangeQuery, RangeResult, Txn } from '../kv.ts';
 
 /** A renewal may lengthen a number or a name, or add a field manager. */
 const maxGrowthBytes = 1024;

@@ -1,8 +1,8 @@
 // Computes a command's cost against the backend quota as etcd does, and decides which commands an
 // alarm rejects.
-import type { AlarmType, Op, Txn } from '../kv.js';
-import type { StoreErrorCode } from '../errors.js';
-import type { Command } from './command.js';
+import type { AlarmType, Op, Txn } from '../kv.ts';
+import type { StoreErrorCode } from '../errors.ts';
+import type { Command } from './command.ts';
 
 const putOverheadBytes = 256;
 const leaseGrantBytes = 64;

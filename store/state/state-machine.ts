@@ -3,28 +3,28 @@
 // before it reaches the disk. The backend is committed in the background together with the applied
 // index, so after a crash the WAL replays exactly the missing entries.
 import assert from 'node:assert/strict';
-import type { PermissionCheckDeps } from '../auth/permission-checks.js';
-import type { AuthStore } from '../auth/auth-store.js';
-import { StoreError } from '../errors.js';
-import type { AlarmType, WatchQuery } from '../kv.js';
-import { applyCommand, tryApplyShortTxn } from './apply.js';
-import type { Command, CommandResult } from './command.js';
-import { hashBackend } from './hash-backend.js';
-import type { Leases } from './leases.js';
-import type { Members } from './members.js';
-import type { AlarmMember } from './codec.js';
-import { collectStatus, type StateMachineStatus } from './status.js';
-import { loadState, getSliceBudget, type State, type StateOptions } from './state.js';
-import { StateReader } from './state-reader.js';
-import { restoreIndex, type RestoredIndex } from './mvcc/index-restore.js';
-import { committedEntries, committedView } from '../backend/chunked-commit.js';
-import type { Backend, BackendView, BackendWrite } from '../backend/backend.js';
-import { WatchHub } from './watch/watch-hub.js';
-import { defaultWatcherLimits, type Watcher, type WatcherLimits } from './watch/watcher.js';
-import { runToCompletion, type Incremental } from '../../runtime/scheduler/incremental.js';
-import { scheduler } from '../../runtime/scheduler/scheduler.js';
+import type { PermissionCheckDeps } from '../auth/permission-checks.ts';
+import type { AuthStore } from '../auth/auth-store.ts';
+import { StoreError } from '../errors.ts';
+import type { AlarmType, WatchQuery } from '../kv.ts';
+import { applyCommand, tryApplyShortTxn } from './apply.ts';
+import type { Command, CommandResult } from './command.ts';
+import { hashBackend } from './hash-backend.ts';
+import type { Leases } from './leases.ts';
+import type { Members } from './members.ts';
+import type { AlarmMember } from './codec.ts';
+import { collectStatus, type StateMachineStatus } from './status.ts';
+import { loadState, getSliceBudget, type State, type StateOptions } from './state.ts';
+import { StateReader } from './state-reader.ts';
+import { restoreIndex, type RestoredIndex } from './mvcc/index-restore.ts';
+import { committedEntries, committedView } from '../backend/chunked-commit.ts';
+import type { Backend, BackendView, BackendWrite } from '../backend/backend.ts';
+import { WatchHub } from './watch/watch-hub.ts';
+import { defaultWatcherLimits, type Watcher, type WatcherLimits } from './watch/watcher.ts';
+import { runToCompletion, type Incremental } from '../../runtime/scheduler/incremental.ts';
+import { scheduler } from '../../runtime/scheduler/scheduler.ts';
 
-export type { Command, CommandResult } from './command.js';
+export type { Command, CommandResult } from './command.ts';
 
 export interface StateMachineOptions extends StateOptions {
   /** Only reported in the status. The proposer enforces it by raising the NOSPACE alarm. */

@@ -1,21 +1,21 @@
 // Serves reads from the state machine at the revision that is current when they start. Short reads
 // finish synchronously. Long ones run in slices while entries continue to be applied.
-import type { KeyValue, RangeQuery, RangeResult, Txn, TxnResult } from '../kv.js';
-import { createTxnContext } from './apply.js';
-import { computeHashKv, type KeyHash } from './mvcc/hash-kv.js';
+import type { KeyValue, RangeQuery, RangeResult, Txn, TxnResult } from '../kv.ts';
+import { createTxnContext } from './apply.ts';
+import { computeHashKv, type KeyHash } from './mvcc/hash-kv.ts';
 import {
   checkRevision,
   rangeSteps,
   runRange,
   type RangeSummary,
   type KeyValuesCallback,
-} from './mvcc/range.js';
-import type { State } from './state.js';
-import { checkRangeQuery } from './mvcc/txn-validation.js';
-import { txnSteps } from './mvcc/txn.js';
-import type { Incremental } from '../../runtime/scheduler/incremental.js';
-import type { WorkMeter } from './work-meter.js';
-import type { Scheduler } from '../../runtime/scheduler/scheduler.js';
+} from './mvcc/range.ts';
+import type { State } from './state.ts';
+import { checkRangeQuery } from './mvcc/txn-validation.ts';
+import { txnSteps } from './mvcc/txn.ts';
+import type { Incremental } from '../../runtime/scheduler/incremental.ts';
+import type { WorkMeter } from './work-meter.ts';
+import type { Scheduler } from '../../runtime/scheduler/scheduler.ts';
 
 export class StateReader {
   readonly #state: () => State;

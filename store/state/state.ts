@@ -1,33 +1,33 @@
 // The in-memory state built from one backend, at startup and again whenever a snapshot replaces it.
 // The key index is loaded beforehand by mvcc/index-restore.ts.
-import type { PermissionCheckDeps } from '../auth/permission-checks.js';
-import { AuthStore } from '../auth/auth-store.js';
-import { SimpleTokens, defaultSimpleTokenTtlMs } from '../auth/simple-tokens.js';
-import type { Clock } from '../../runtime/time/clock.js';
-import { Alarms } from './alarms.js';
+import type { PermissionCheckDeps } from '../auth/permission-checks.ts';
+import { AuthStore } from '../auth/auth-store.ts';
+import { SimpleTokens, defaultSimpleTokenTtlMs } from '../auth/simple-tokens.ts';
+import type { Clock } from '../../runtime/time/clock.ts';
+import { Alarms } from './alarms.ts';
 import {
   Compaction,
   defaultCompactionPace,
   readCompactionRevisions,
   type CompactionPace,
-} from './mvcc/compaction.js';
-import { computeHashKv } from './mvcc/hash-kv.js';
-import { Keyspace } from './mvcc/keyspace.js';
-import { defaultLeaseCheckpointMs, Leases } from './leases.js';
-import { Members } from './members.js';
-import { defaultRecentLimits, type RecentLimits } from './mvcc/recent-revisions.js';
-import { ActiveReads } from './mvcc/active-reads.js';
-import type { RestoredIndex } from './mvcc/index-restore.js';
-import { readCounter, type Backend, type BackendView } from '../backend/backend.js';
+} from './mvcc/compaction.ts';
+import { computeHashKv } from './mvcc/hash-kv.ts';
+import { Keyspace } from './mvcc/keyspace.ts';
+import { defaultLeaseCheckpointMs, Leases } from './leases.ts';
+import { Members } from './members.ts';
+import { defaultRecentLimits, type RecentLimits } from './mvcc/recent-revisions.ts';
+import { ActiveReads } from './mvcc/active-reads.ts';
+import type { RestoredIndex } from './mvcc/index-restore.ts';
+import { readCounter, type Backend, type BackendView } from '../backend/backend.ts';
 import {
   defaultFlushLimits,
   indexKey,
   termKey,
   WriteBuffer,
   type FlushLimits,
-} from '../backend/write-buffer.js';
-import { defaultSliceBudget } from './work-meter.js';
-import type { Scheduler } from '../../runtime/scheduler/scheduler.js';
+} from '../backend/write-buffer.ts';
+import { defaultSliceBudget } from './work-meter.ts';
+import type { Scheduler } from '../../runtime/scheduler/scheduler.ts';
 
 export interface StateOptions {
   readonly clock: Clock;

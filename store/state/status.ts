@@ -1,6 +1,6 @@
 // Statistics of a state machine, for status responses and metrics.
-import type { StoreStatus } from '../kv.js';
-import type { State } from './state.js';
+import type { StoreStatus } from '../kv.ts';
+import type { State } from './state.ts';
 
 export interface StateMachineStatus extends Omit<StoreStatus, 'hasLeader' | 'isLeader'> {
   /** The size of the backend file, including free pages. `sizeBytes` is the part in use. */

@@ -1,6 +1,6 @@
 // Decides where the store's long operations yield. Work is counted rather than timed, so that slices
 // are the same on every member. One work unit is about one key index visit (0.1 µs).
-import type { Incremental } from '../../runtime/scheduler/incremental.js';
+import type { Incremental } from '../../runtime/scheduler/incremental.ts';
 
 /** The work budget of one event-loop iteration, equivalent to a few milliseconds. */
 export const defaultSliceBudget = 30_000;

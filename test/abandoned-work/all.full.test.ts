@@ -1,14 +1,13 @@
-import { afterAll } from '@jest/globals';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
 import {
   embeddedStoreOperations,
   etcdOperations,
   externalEtcdOperations,
   kubernetesOperations,
   testClusterOperations,
-} from './operations.js';
-import { setUpServer, setUpTestCluster } from './set-up.js';
-import { describeAbandonedWork } from './suite.js';
+} from './operations.ts';
+import { setUpServer, setUpTestCluster } from './set-up.ts';
+import { describeAbandonedWork } from './suite.ts';
 
 describeAbandonedWork('the Kubernetes API', setUpServer, kubernetesOperations);
 describeAbandonedWork('the embedded store', setUpServer, {

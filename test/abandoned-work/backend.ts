@@ -2,9 +2,9 @@
 // holds each request until the test releases or drops it.
 import { once } from 'node:events';
 import { createServer } from 'node:https';
-import { root, serverOf } from '../support/certificates/ca-hierarchy.js';
-import { converted } from '../support/mock-servers/converted-hosts.js';
-import { switching } from '../support/mock-servers/webhook-server.js';
+import { root, serverOf } from '../support/certificates/ca-hierarchy.ts';
+import { converted } from '../support/mock-servers/converted-hosts.ts';
+import { switching } from '../support/mock-servers/webhook-server.ts';
 
 /** More than the socket buffers between the server and a client can hold. */
 export const largeBytes = 6_000_000;

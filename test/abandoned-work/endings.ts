@@ -3,8 +3,7 @@
 // "protocol: ending", selects fewer, to find the one that leaks.
 import { constants } from 'node:http2';
 import { setImmediate, setTimeout as delay } from 'node:timers/promises';
-import { expect } from '@jest/globals';
-import { protocols } from './protocols.js';
+import { protocols } from './protocols.ts';
 
 const selectedCells = new RegExp(process.env['ABANDONED_CELLS'] ?? '');
 /** This is longer than the request timeout. */

@@ -7,7 +7,7 @@ import * as https from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { Backend } from './backend.js';
+import { Backend } from './backend.ts';
 
 export class ObservedServer {
   readonly backend = new Backend();

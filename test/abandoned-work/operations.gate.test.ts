@@ -1,16 +1,15 @@
 // Fails if a streaming route has no row in the table.
 import { readdirSync, readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { isLongRunning, parseRequestInfo } from '../../apiserver/http/filters/request-info.js';
-import { schema } from '../../store/etcd-server/schema.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { TestServer } from '../support/servers/running-server.js';
+import { isLongRunning, parseRequestInfo } from '../../apiserver/http/filters/request-info.ts';
+import { schema } from '../../store/etcd-server/schema.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { TestServer } from '../support/servers/running-server.ts';
 import {
   embeddedStoreOperations,
   etcdOperations,
   kubernetesOperations,
   testClusterOperations,
-} from './operations.js';
+} from './operations.ts';
 
 const rows = Object.values({
   ...kubernetesOperations,

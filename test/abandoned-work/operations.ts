@@ -1,10 +1,10 @@
 // The table of long operations. endings.ts runs each row on each of its protocols, with each ending.
-import { host } from '../support/mock-servers/converted-hosts.js';
-import { configMap } from '../support/objects/objects.js';
-import { until } from '../support/until.js';
-import { largeBytes, type Backend } from './backend.js';
-import { gatewayPathOf, protocols } from './protocols.js';
-import { aggregated, core, hosts, large, leaseId, writeRevisions } from './set-up.js';
+import { host } from '../support/mock-servers/converted-hosts.ts';
+import { configMap } from '../support/objects/objects.ts';
+import { until } from '../support/until.ts';
+import { largeBytes, type Backend } from './backend.ts';
+import { gatewayPathOf, protocols } from './protocols.ts';
+import { aggregated, core, hosts, large, leaseId, writeRevisions } from './set-up.ts';
 
 interface Operation {
   readonly over: readonly (keyof typeof protocols)[];

@@ -6,10 +6,10 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls, createSecureContext } from 'node:tls';
-import { encodeGrpcFrame } from '../../store/consensus/peers/connection.js';
-import { methodType } from '../../store/etcd-server/codec.js';
-import { gatewayPaths } from '../../store/etcd-server/http/gateway-paths.js';
-import { messageFromJson } from '../../store/etcd-server/http/json-messages.js';
+import { encodeGrpcFrame } from '../../store/consensus/peers/connection.ts';
+import { methodType } from '../../store/etcd-server/codec.ts';
+import { gatewayPaths } from '../../store/etcd-server/http/gateway-paths.ts';
+import { messageFromJson } from '../../store/etcd-server/http/json-messages.ts';
 
 const ignore = () => undefined;
 const secureContext = createSecureContext();

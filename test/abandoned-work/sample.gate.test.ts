@@ -1,7 +1,7 @@
 // The gate's sample of the table. all.full.test.ts runs every row.
-import { etcdOperations, kubernetesOperations } from './operations.js';
-import { setUpServer } from './set-up.js';
-import { describeAbandonedWork } from './suite.js';
+import { etcdOperations, kubernetesOperations } from './operations.ts';
+import { setUpServer } from './set-up.ts';
+import { describeAbandonedWork } from './suite.ts';
 
 const all = { ...kubernetesOperations, ...etcdOperations };
 const names = [

@@ -3,14 +3,14 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseFlags } from '../../cluster/flags/config.js';
-import { startServer } from '../../cluster/server/server.js';
-import { MemoryMonitor } from '../../runtime/memory/memory-monitor.js';
-import { Memory } from '../../runtime/memory/memory.js';
-import { ProcessMemory } from '../../runtime/memory/process-memory.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { until } from '../support/until.js';
-import { countObjects, createUsageReader } from './measure.js';
+import { parseFlags } from '../../cluster/flags/config.ts';
+import { startServer } from '../../cluster/server/server.ts';
+import { MemoryMonitor } from '../../runtime/memory/memory-monitor.ts';
+import { Memory } from '../../runtime/memory/memory.ts';
+import { ProcessMemory } from '../../runtime/memory/process-memory.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { until } from '../support/until.ts';
+import { countObjects, createUsageReader } from './measure.ts';
 
 // The Pod and the Node have made-up addresses, as with `interceptConnections`, which needs Jest.
 const { connect } = Socket.prototype;

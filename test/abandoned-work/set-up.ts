@@ -1,12 +1,12 @@
 // The flags and the objects that the operations need.
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { root } from '../support/certificates/ca-hierarchy.js';
-import { hostCrd } from '../support/mock-servers/converted-hosts.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { configMap, namespace, pod } from '../support/objects/objects.js';
-import { until } from '../support/until.js';
-import { largeBytes } from './backend.js';
+import { root } from '../support/certificates/ca-hierarchy.ts';
+import { hostCrd } from '../support/mock-servers/converted-hosts.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { configMap, namespace, pod } from '../support/objects/objects.ts';
+import { until } from '../support/until.ts';
+import { largeBytes } from './backend.ts';
 
 export const core = '/api/v1/namespaces/default';
 export const large = '/api/v1/namespaces/large/configmaps';

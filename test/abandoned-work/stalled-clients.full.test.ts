@@ -1,14 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { large } from './set-up.js';
+import { large } from './set-up.ts';
 import {
   download,
   limitMib,
   readRevisions,
   stallClients,
   startLimitedServer,
-} from './stalled-clients.js';
-import { stalledRoutes } from './stalled-routes.js';
+} from './stalled-clients.ts';
+import { stalledRoutes } from './stalled-routes.ts';
 
 const timeoutMs = 300_000;
 const countPerProtocol = () => 100;

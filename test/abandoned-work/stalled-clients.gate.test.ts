@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { large } from './set-up.js';
-import { limitMib, stallClients, startLimitedServer } from './stalled-clients.js';
-import { stalledRoutes } from './stalled-routes.js';
+import { large } from './set-up.ts';
+import { limitMib, stallClients, startLimitedServer } from './stalled-clients.ts';
+import { stalledRoutes } from './stalled-routes.ts';
 
 const timeoutMs = 120_000;
 /** Each of these holds its memory in another way. The full tier has all routes. */

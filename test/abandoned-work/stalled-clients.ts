@@ -4,13 +4,12 @@ import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect } from '@jest/globals';
-import { systemClock } from '../../runtime/time/clock.js';
-import { configMap } from '../support/objects/objects.js';
-import { largeBytes } from './backend.js';
-import { ObservedServer } from './observed-server.js';
-import { protocols } from './protocols.js';
-import { core, large, largeData, logInToConsole, setUpServer, valueBytes } from './set-up.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { configMap } from '../support/objects/objects.ts';
+import { largeBytes } from './backend.ts';
+import { ObservedServer } from './observed-server.ts';
+import { protocols } from './protocols.ts';
+import { core, large, largeData, logInToConsole, setUpServer, valueBytes } from './set-up.ts';
 
 export const limitMib = 512;
 /** Together they have 40 MB. */

@@ -1,7 +1,7 @@
 // The routes to which stalled-clients.ts sends clients that stop reading: the rows of operations.ts
 // that have a response to read, and the reads of the past, for which each client has its own data.
-import { embeddedStoreOperations, etcdOperations, kubernetesOperations } from './operations.js';
-import { large } from './set-up.js';
+import { embeddedStoreOperations, etcdOperations, kubernetesOperations } from './operations.ts';
+import { large } from './set-up.ts';
 
 const http = ['HTTP/1.1', 'HTTP/2'];
 const etcd = ['gRPC', 'gateway, HTTP/1.1', 'gateway, HTTP/2'];

@@ -1,8 +1,7 @@
 // Registers the tests of a table of operations, all on one server.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { growth, runsOf } from './endings.js';
-import { ObservedServer } from './observed-server.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { growth, runsOf } from './endings.ts';
+import { ObservedServer } from './observed-server.ts';
 
 /** A cache or a periodic task can raise a count in some rounds, but a leak does in all. */
 const maxRounds = 4;

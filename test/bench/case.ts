@@ -1,6 +1,6 @@
 // The contract of a benchmark case. To add a case, write it in cases/ and list it in cases/index.ts.
-import type { Request } from './client.js';
-import type { Server, Target } from './server.js';
+import type { Request } from './client.ts';
+import type { Server, Target } from './server.ts';
 
 /** One cell of the report. Lower is better for every measurement. */
 export interface Measurement {

@@ -1,9 +1,9 @@
 // The Pods of a large cluster, and the requests that its clients send. Each node has ten Pods,
 // which share the value of a label.
-import { repeat } from './client.js';
-import { Http2Client, type Http2Request } from './http2-client.js';
-import { paths, post } from './objects.js';
-import type { Server, Usage } from './server.js';
+import { repeat } from './client.ts';
+import { Http2Client, type Http2Request } from './http2-client.ts';
+import { paths, post } from './objects.ts';
+import type { Server, Usage } from './server.ts';
 
 export const podsPerNode = 10;
 export const protobuf = 'application/vnd.kubernetes.protobuf';

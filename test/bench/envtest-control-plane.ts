@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EnvtestCertificates } from '../support/certificates/envtest-certificates.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { Http2Client, type Endpoint } from './http2-client.js';
-import { msPerClockTick, type Usage } from './server.js';
+import { EnvtestCertificates } from '../support/certificates/envtest-certificates.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { Http2Client, type Endpoint } from './http2-client.ts';
+import { msPerClockTick, type Usage } from './server.ts';
 
 export interface Programs {
   readonly etcd: string;

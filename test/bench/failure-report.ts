@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
-import { startCluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/clients/api-client.js';
-import { findOnPath } from './targets.js';
+import { startCluster } from '../../cluster/index.ts';
+import { ApiClient } from '../support/clients/api-client.ts';
+import { findOnPath } from './targets.ts';
 
 const goal = { megabytes: 5, openSeconds: 2 };
 const requestCount = 10_000;

@@ -4,8 +4,8 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
-import { repeat } from './client.js';
-import { Http2Client, type Endpoint } from './http2-client.js';
+import { repeat } from './client.ts';
+import { Http2Client, type Endpoint } from './http2-client.ts';
 
 export interface WatchersOptions {
   readonly endpoint: Endpoint;

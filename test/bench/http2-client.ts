@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
-import type { KeyPair } from '../../apiserver/pki/certificates.js';
-import { tokens, type Request } from './client.js';
+import type { KeyPair } from '../../apiserver/pki/certificates.ts';
+import { tokens, type Request } from './client.ts';
 
 export interface Endpoint {
   readonly port: number;

@@ -11,7 +11,7 @@ import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { lastRelease } from '../release/releases.js';
+import { lastRelease } from '../release/releases.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 

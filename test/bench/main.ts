@@ -3,11 +3,11 @@
 import { mkdirSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { lastRelease } from '../release/releases.js';
-import type { Case, Measurement, Scale } from './case.js';
-import { cases } from './cases/index.js';
-import { formatValue, Report } from './report.js';
-import { Server, type Target } from './server.js';
+import { lastRelease } from '../release/releases.ts';
+import type { Case, Measurement, Scale } from './case.ts';
+import { cases } from './cases/index.ts';
+import { formatValue, Report } from './report.ts';
+import { Server, type Target } from './server.ts';
 import {
   bareServer,
   currentBuild,
@@ -15,7 +15,7 @@ import {
   findOnPath,
   realServer,
   standaloneExecutable,
-} from './targets.js';
+} from './targets.ts';
 
 const namesOf = (list: readonly Case[]): string => list.map(({ name }) => name).join(', ');
 const defaultCases = cases.filter(({ isOptional }) => !isOptional);

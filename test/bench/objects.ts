@@ -1,6 +1,6 @@
 // The objects that the cases write, and the requests that create them.
-import type { Request } from './client.js';
-import { retry, type Server } from './server.js';
+import type { Request } from './client.ts';
+import { retry, type Server } from './server.ts';
 
 export const paths = {
   pods: '/api/v1/namespaces/default/pods',

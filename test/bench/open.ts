@@ -3,11 +3,11 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
-import { realCluster, writeSnapshot } from '../support/stores/etcd-snapshot.js';
-import { openBackupProcess } from '../support/servers/opened-backup.js';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.ts';
+import { realCluster, writeSnapshot } from '../support/stores/etcd-snapshot.ts';
+import { openBackupProcess } from '../support/servers/opened-backup.ts';
 
 const count = Number(process.argv[2] ?? 100_000);
 const goal = { seconds: 15, mebibytes: 1536 };

@@ -1,7 +1,7 @@
 // Formats the results as Markdown for docs/reference/performance.md.
 import { cpus, availableParallelism, totalmem, type } from 'node:os';
-import { median, type Measurement } from './case.js';
-import { sum, type Target } from './server.js';
+import { median, type Measurement } from './case.ts';
+import { sum, type Target } from './server.ts';
 
 interface Row {
   readonly unit: Measurement['unit'];

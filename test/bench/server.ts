@@ -7,11 +7,11 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createCa, createServerCertificate } from '../../apiserver/pki/certificates.js';
-import { freePorts } from '../support/network/free-ports.js';
-import type { Case } from './case.js';
-import { Client, tokens } from './client.js';
-import type { Endpoint } from './http2-client.js';
+import { createCa, createServerCertificate } from '../../apiserver/pki/certificates.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import type { Case } from './case.ts';
+import { Client, tokens } from './client.ts';
+import type { Endpoint } from './http2-client.ts';
 
 /** One column of the report. */
 export interface Target {

@@ -4,8 +4,8 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildEarlier } from '../support/programs/earlier-build.js';
-import type { Target } from './server.js';
+import { buildEarlier } from '../support/programs/earlier-build.ts';
+import type { Target } from './server.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const mainModule = 'dist/bundle/frontdesk/main.js';

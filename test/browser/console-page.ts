@@ -1,7 +1,6 @@
 // Opens the console in Chromium, for all tests of the calling suite.
-import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { chromium, type Browser, type Locator, type Page } from 'playwright-core';
-import { LearnProcess } from '../support/servers/learn-process.js';
+import { LearnProcess } from '../support/servers/learn-process.ts';
 
 /** Registers a test whose timeout allows for restarting members on a slow machine. */
 export const it = (title: string, run: () => Promise<void>): void => test(title, run, 120_000);

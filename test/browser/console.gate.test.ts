@@ -1,14 +1,13 @@
 // Tests the console's controls in a real browser against a three-member cluster and kubectl.
-import { beforeAll, expect } from '@jest/globals';
 import { request } from 'node:http';
 import type { Page, Route } from 'playwright-core';
-import { lessons } from '../../console/lessons/lessons.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { missingEtcdPrograms } from '../support/programs/describe-with-etcd.js';
-import type { LearnProcess } from '../support/servers/learn-process.js';
-import { it, useConsolePage } from './console-page.js';
-import { itNeeding } from '../support/needing.js';
+import { lessons } from '../../console/lessons/lessons.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { missingEtcdPrograms } from '../support/programs/describe-with-etcd.ts';
+import type { LearnProcess } from '../support/servers/learn-process.ts';
+import { it, useConsolePage } from './console-page.ts';
+import { itNeeding } from '../support/needing.ts';
 
 describeWithBrowser('the console', (executablePath) => {
   const ui = useConsolePage(executablePath);

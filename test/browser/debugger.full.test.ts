@@ -1,12 +1,11 @@
 // Tests the console of a test cluster and of a backup in a real browser.
-import { afterAll, beforeAll, expect } from '@jest/globals';
 import { fileURLToPath } from 'node:url';
-import { startCluster, type Cluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/clients/api-client.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { openBackupProcess } from '../support/servers/opened-backup.js';
-import { until } from '../support/until.js';
-import { it, useBrowser } from './console-page.js';
+import { startCluster, type Cluster } from '../../cluster/index.ts';
+import { ApiClient } from '../support/clients/api-client.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { openBackupProcess } from '../support/servers/opened-backup.ts';
+import { until } from '../support/until.ts';
+import { it, useBrowser } from './console-page.ts';
 
 const markup = '<img src=x onerror=alert(1)>';
 const configMaps = '/api/v1/namespaces/default/configmaps';

@@ -1,8 +1,7 @@
 // Kills members of the playground's cluster, in Chromium.
-import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { usePlayground } from './playground-page.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { usePlayground } from './playground-page.ts';
 
 describeWithBrowser('the playground', (executablePath) => {
   const ui = usePlayground(executablePath);

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
-import { onTestFinished } from '../support/cleanup.js';
+import { onTestFinished } from '../support/cleanup.ts';
 
 const preferences = {
   // The page is a file, so Firefox needs no network, and its own services must not use one.

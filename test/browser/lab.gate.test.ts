@@ -1,9 +1,8 @@
 // The Raft lab in the playground. console.gate.test.ts checks how the console loads it.
-import { expect } from '@jest/globals';
-import { figure8 } from '../../console/lab/experiments/figure-8.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { usePlayground } from './playground-page.js';
+import { figure8 } from '../../console/lab/experiments/figure-8.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { usePlayground } from './playground-page.ts';
 
 describeWithBrowser('the Raft lab', (executablePath) => {
   const ui = usePlayground(executablePath);

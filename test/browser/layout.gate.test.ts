@@ -1,11 +1,10 @@
 // Plays lessons in the playground, and checks each step's picture at 1280x720 and 1920x1080. By
 // default, it plays the first lesson. TEST_ALL_LESSONS=1 plays all, and checks the other views too.
-import { expect, test } from '@jest/globals';
-import { lessons, numberOf } from '../../console/lessons/lessons.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { findLayoutFaults } from './layout-faults.js';
-import { playgroundUrl, usePlayground } from './playground-page.js';
+import { lessons, numberOf } from '../../console/lessons/lessons.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { findLayoutFaults } from './layout-faults.ts';
+import { playgroundUrl, usePlayground } from './playground-page.ts';
 
 const playsAll = process.env['TEST_ALL_LESSONS'] === '1';
 const views = ['Timeline', 'Request flow', 'Raft', 'Controllers'];

@@ -1,11 +1,10 @@
 // Follows the lessons in a real browser, and checks what the page says at their key steps. The
 // tests share one cluster and run in order.
-import { expect } from '@jest/globals';
-import { lessons } from '../../console/lessons/lessons.js';
-import { isTyped } from '../../console/lessons/results.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { expectVoteForLeader, it, useConsolePage } from './console-page.js';
-import { findLayoutFaults } from './layout-faults.js';
+import { lessons } from '../../console/lessons/lessons.ts';
+import { isTyped } from '../../console/lessons/results.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { expectVoteForLeader, it, useConsolePage } from './console-page.ts';
+import { findLayoutFaults } from './layout-faults.ts';
 
 describeWithBrowser('the lessons in the console', (executablePath) => {
   const ui = useConsolePage(executablePath);

@@ -1,8 +1,7 @@
 // How the playground's editor reports the mistakes in a manifest.
-import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { usePlayground } from './playground-page.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { usePlayground } from './playground-page.ts';
 
 describeWithBrowser('the manifest editor', (executablePath) => {
   const ui = usePlayground(executablePath);

@@ -1,11 +1,10 @@
 // Attempts every challenge in the playground, by typing commands. The tests share one cluster.
 import { readFile } from 'node:fs/promises';
-import { expect } from '@jest/globals';
-import { challenges } from '../../console/lessons/challenges/challenges.js';
-import { otherSolutions, wrongAttempts } from '../console/lessons/attempts.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { laptopSize, playgroundUrl, usePlayground } from './playground-page.js';
+import { challenges } from '../../console/lessons/challenges/challenges.ts';
+import { otherSolutions, wrongAttempts } from '../console/lessons/attempts.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { laptopSize, playgroundUrl, usePlayground } from './playground-page.ts';
 
 describeWithBrowser('the challenges in the playground', (executablePath) => {
   const ui = usePlayground(executablePath);

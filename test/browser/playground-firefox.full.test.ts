@@ -1,13 +1,12 @@
 // Plays some lessons and challenges in an installed Firefox.
-import { beforeAll, expect, it } from '@jest/globals';
-import { formatLink } from '../../console/lab/link.js';
-import { whatIsStored } from '../../console/lessons/1-what-is-stored.js';
-import { lessons } from '../../console/lessons/lessons.js';
-import { playAtRandom } from '../console/lab/positions.js';
-import { findBrowser } from '../support/programs/describe-with-browser.js';
-import { playInFirefox } from './firefox.js';
-import { buildPlayground, playgroundUrl } from './playground-page.js';
-import { describeNeeding } from '../support/needing.js';
+import { formatLink } from '../../console/lab/link.ts';
+import { whatIsStored } from '../../console/lessons/1-what-is-stored.ts';
+import { lessons } from '../../console/lessons/lessons.ts';
+import { playAtRandom } from '../console/lab/positions.ts';
+import { findBrowser } from '../support/programs/describe-with-browser.ts';
+import { playInFirefox } from './firefox.ts';
+import { buildPlayground, playgroundUrl } from './playground-page.ts';
+import { describeNeeding } from '../support/needing.ts';
 
 const timeoutMs = 240_000;
 const executablePath = findBrowser(['firefox', 'firefox-esr']);

@@ -1,8 +1,7 @@
 // The playground in a hidden tab. `node dist/test/bench/playground.js` measures its CPU time.
-import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { usePlayground } from './playground-page.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { usePlayground } from './playground-page.ts';
 
 /** Longer than any election timeout. */
 const observationMs = 3000;

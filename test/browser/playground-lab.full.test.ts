@@ -1,14 +1,13 @@
 // The Raft lab's picture, and plays in real time. lab.gate.test.ts has the quick checks.
-import { beforeAll, expect } from '@jest/globals';
-import type { Lab } from '../../console/lab/lab.js';
-import { formatLink } from '../../console/lab/link.js';
-import { messageCaption } from '../../console/ui/captions/raft-messages.js';
-import { playAtRandom } from '../console/lab/positions.js';
-import { createSafetyCheck } from '../console/lab/safety-check.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { until } from '../support/until.js';
-import { it } from './console-page.js';
-import { laptopSize, usePlayground } from './playground-page.js';
+import type { Lab } from '../../console/lab/lab.ts';
+import { formatLink } from '../../console/lab/link.ts';
+import { messageCaption } from '../../console/ui/captions/raft-messages.ts';
+import { playAtRandom } from '../console/lab/positions.ts';
+import { createSafetyCheck } from '../console/lab/safety-check.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { until } from '../support/until.ts';
+import { it } from './console-page.ts';
+import { laptopSize, usePlayground } from './playground-page.ts';
 
 const describeModel = (lab: Lab) => ({
   members: lab

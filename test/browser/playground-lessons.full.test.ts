@@ -1,11 +1,10 @@
 // Plays every lesson in the playground with its Run buttons, and leaves and reopens it at each step.
 // The tests share one cluster.
-import { expect } from '@jest/globals';
-import { lessons, numberOf } from '../../console/lessons/lessons.js';
-import { monitorTexts, storageOutputs } from '../console/lessons/storage-outputs.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.js';
-import { laptopSize, playgroundUrl, usePlayground } from './playground-page.js';
+import { lessons, numberOf } from '../../console/lessons/lessons.ts';
+import { monitorTexts, storageOutputs } from '../console/lessons/storage-outputs.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { expectVoteForLeader, findUnreadableLabels, it } from './console-page.ts';
+import { laptopSize, playgroundUrl, usePlayground } from './playground-page.ts';
 
 /** The first terminal's output after a step, by lesson and step. It confirms the step's text. */
 const outputs = {

@@ -2,9 +2,8 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterEach, beforeAll, expect } from '@jest/globals';
 import type { Locator, Page } from 'playwright-core';
-import { useBrowser, type ConsolePage } from './console-page.js';
+import { useBrowser, type ConsolePage } from './console-page.ts';
 
 const root = new URL('../../../', import.meta.url);
 export const playgroundUrl = new URL('dist/site/index.html', root).href;

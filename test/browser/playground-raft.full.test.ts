@@ -1,9 +1,8 @@
 // Experiments in the Raft view of five members, by keyboard, and the page on a projector and a phone.
 // The tests share one cluster.
-import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { findUnreadableLabels, it } from './console-page.js';
-import { laptopSize, usePlayground } from './playground-page.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { findUnreadableLabels, it } from './console-page.ts';
+import { laptopSize, usePlayground } from './playground-page.ts';
 
 describeWithBrowser('the Raft view in the playground', (executablePath) => {
   const ui = usePlayground(executablePath);

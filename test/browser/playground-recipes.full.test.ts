@@ -1,9 +1,8 @@
 // Types the kinds of commands that public answers about etcd under Kubernetes use. The tests share
 // one cluster.
-import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { laptopSize, usePlayground } from './playground-page.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { laptopSize, usePlayground } from './playground-page.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';
 const tls = `--cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;

@@ -1,8 +1,7 @@
 // Types what the Kubernetes and etcd tutorials teach into the playground. The tests share one cluster.
-import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { usePlayground } from './playground-page.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { usePlayground } from './playground-page.ts';
 
 const deployment = `apiVersion: apps/v1
 kind: Deployment

@@ -1,10 +1,9 @@
 // The playground, opened from disk in Chromium.
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { expect } from '@jest/globals';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it } from './console-page.js';
-import { playgroundUrl, usePlayground } from './playground-page.js';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it } from './console-page.ts';
+import { playgroundUrl, usePlayground } from './playground-page.ts';
 
 const configMap = (name: string, value: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  key: ${value}\n`;

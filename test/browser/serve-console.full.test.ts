@@ -1,11 +1,10 @@
 // Tests the console of a single server, which has no `frontdesk learn`, at a phone's size.
-import { afterAll, beforeAll, expect } from '@jest/globals';
-import { lessons } from '../../console/lessons/lessons.js';
-import { configMap } from '../support/objects/objects.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { configmaps, TestServer } from '../support/servers/running-server.js';
-import { until } from '../support/until.js';
-import { it, useBrowser } from './console-page.js';
+import { lessons } from '../../console/lessons/lessons.ts';
+import { configMap } from '../support/objects/objects.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { configmaps, TestServer } from '../support/servers/running-server.ts';
+import { until } from '../support/until.ts';
+import { it, useBrowser } from './console-page.ts';
 
 describeWithBrowser('the console of serve', (executablePath) => {
   const ui = useBrowser(executablePath);

@@ -4,13 +4,12 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import express from 'express';
-import { findLinkedLesson } from '../../console/lessons/lessons.js';
-import { allPages, root } from '../docs/pages.js';
-import { describeWithBrowser } from '../support/programs/describe-with-browser.js';
-import { it, useBrowser } from './console-page.js';
-import { laptopSize } from './playground-page.js';
+import { findLinkedLesson } from '../../console/lessons/lessons.ts';
+import { allPages, root } from '../docs/pages.ts';
+import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { it, useBrowser } from './console-page.ts';
+import { laptopSize } from './playground-page.ts';
 
 const basePath = '/frontdesk';
 const sourceUrl = 'https://source.invalid/blob/main';

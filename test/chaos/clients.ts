@@ -2,9 +2,9 @@
 // watcher per member that must see every revision exactly once and in order, across reconnects.
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KeyValueStore, RangeResult } from '../../store/index.js';
-import type { Random } from '../store-simulation/random.js';
-import type { Reply, History, Request } from './history.js';
+import type { KeyValueStore, RangeResult } from '../../store/index.ts';
+import type { Random } from '../store-simulation/random.ts';
+import type { Reply, History, Request } from './history.ts';
 
 const encode = (text: string): Uint8Array => Buffer.from(text);
 const decode = (bytes: Uint8Array): string => Buffer.from(bytes).toString();

@@ -1,7 +1,7 @@
 // The faults of a chaos run. Each is injected, held for a while and ended, after which the cluster
 // must serve requests again.
-import type { Members } from './members.js';
-import type { Random } from '../store-simulation/random.js';
+import type { Members } from './members.ts';
+import type { Random } from '../store-simulation/random.ts';
 
 export interface Fault {
   readonly name: string;

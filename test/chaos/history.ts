@@ -3,7 +3,7 @@
 import {
   checkLinearizability,
   type Operation,
-} from '../store-simulation/checkers/linearizability.js';
+} from '../store-simulation/checkers/linearizability.ts';
 
 /** An empty string stands for a missing key. */
 export type Request =

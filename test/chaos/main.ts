@@ -4,21 +4,21 @@
 // health report, a cluster that does not recover or a duplicate Pod. With `--endurance`, the same
 // checks apply to the long run of endurance/run.ts.
 import { parseArgs } from 'node:util';
-import { connectEtcd } from '../../store/index.js';
-import { EtcdLoader } from '../bench/etcd/loader.js';
-import { Random } from '../store-simulation/random.js';
-import { runClient, Watcher, type Progress } from './clients.js';
-import { enduranceFlags, runEndurance } from './endurance/run.js';
-import { hungDisk, nextFault } from './faults.js';
-import { History } from './history.js';
-import { Members } from './members.js';
+import { connectEtcd } from '../../store/index.ts';
+import { EtcdLoader } from '../bench/etcd/loader.ts';
+import { Random } from '../store-simulation/random.ts';
+import { runClient, Watcher, type Progress } from './clients.ts';
+import { enduranceFlags, runEndurance } from './endurance/run.ts';
+import { hungDisk, nextFault } from './faults.ts';
+import { History } from './history.ts';
+import { Members } from './members.ts';
 import {
   completions,
   countPodsAfterPause,
   poll,
   startSimulatedMembers,
-} from './paused-controllers.js';
-import { findLostObjects, findViolations } from './verdict.js';
+} from './paused-controllers.ts';
+import { findLostObjects, findViolations } from './verdict.ts';
 
 const clientCount = 6;
 const controllerPauses = 2;

@@ -5,11 +5,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { program } from '../support/program.js';
-import { EtcdLoader } from '../bench/etcd/loader.js';
-import { PeerLinks } from './peer-links.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { until } from '../support/until.js';
+import { program } from '../support/program.ts';
+import { EtcdLoader } from '../bench/etcd/loader.ts';
+import { PeerLinks } from './peer-links.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { until } from '../support/until.ts';
 
 const maxLogBytes = 20_000;
 const healthTimeoutMs = 30_000;

@@ -4,9 +4,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../support/network/free-ports.js';
-import { ServerProcess } from '../support/servers/server-process.js';
-import { job } from '../support/objects/workloads.js';
+import { freePorts } from '../support/network/free-ports.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
+import { job } from '../support/objects/workloads.ts';
 
 export const completions = 60;
 const jobs = '/apis/batch/v1/namespaces/default/jobs';

@@ -1,7 +1,7 @@
 // Checks a chaos run: acknowledged writes survived, histories are linearizable, and watches have no
 // gaps.
-import type { Watcher } from './clients.js';
-import type { History } from './history.js';
+import type { Watcher } from './clients.ts';
+import type { History } from './history.ts';
 
 const firstRevision = 2;
 const maxReported = 5;

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { Command } from '../../checkers/command.js';
+import { Command } from '../../checkers/command.ts';
 
 it('Command cuts off a line that is longer than the longest string', async () => {
   const lines = [];

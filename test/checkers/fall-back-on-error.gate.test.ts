@@ -1,7 +1,6 @@
 import assert, { AssertionError } from 'node:assert';
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { fallBackOnError } from '../../checkers/fall-back-on-error.js';
+import { fallBackOnError } from '../../checkers/fall-back-on-error.ts';
 
 describe('fallBackOnError', () => {
   it.each<[string, () => unknown]>([

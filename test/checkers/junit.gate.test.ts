@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { formatJUnit } from '../../checkers/junit.js';
+import { formatJUnit } from '../../checkers/junit.ts';
 
 describe('formatJUnit', () => {
   it('counts the outcomes and adds up the durations', () => {

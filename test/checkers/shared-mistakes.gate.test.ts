@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { validateManifests } from '../../checkers/index.js';
-import { sharedMistakes } from '../../checkers/shared-mistakes.js';
-import { runCli } from '../cli/in-process.js';
-import { useFiles } from '../support/use-files.js';
-import { putProgramsOnPath } from './try/programs-on-path.js';
+import { validateManifests } from '../../checkers/index.ts';
+import { sharedMistakes } from '../../checkers/shared-mistakes.ts';
+import { runCli } from '../cli/in-process.ts';
+import { useFiles } from '../support/use-files.ts';
+import { putProgramsOnPath } from './try/programs-on-path.ts';
 
 putProgramsOnPath();
 

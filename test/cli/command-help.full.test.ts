@@ -1,11 +1,10 @@
 // Runs the examples in the help of each command, in bash and in the order of the help.
 import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { commands } from '../../cli/command-table.js';
-import { root } from '../docs/pages.js';
-import { createProject, pageTimeoutMs, runScript } from '../docs/run-page.js';
-import { onTestFinished } from '../support/cleanup.js';
+import { commands } from '../../cli/command-table.ts';
+import { root } from '../docs/pages.ts';
+import { createProject, pageTimeoutMs, runScript } from '../docs/run-page.ts';
+import { onTestFinished } from '../support/cleanup.ts';
 
 /** Commands that share one shell, after its set-up. Each other command has a shell of its own. */
 const sessions = [

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { clientFlags } from '../../cli/client/flags.js';
-import { splitCommand } from '../../cli/command-name.js';
+import { clientFlags } from '../../cli/client/flags.ts';
+import { splitCommand } from '../../cli/command-name.ts';
 
 it.each([
   ['-n kube-system get cm', 'get', '-n kube-system cm'],

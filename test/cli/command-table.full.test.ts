@@ -7,11 +7,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { runCommand, ServerProcess } from '../support/servers/server-process.js';
-import { program as main } from '../support/program.js';
-import { until } from '../support/until.js';
-import { runCli } from './in-process.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.ts';
+import { program as main } from '../support/program.ts';
+import { until } from '../support/until.ts';
+import { runCli } from './in-process.ts';
 
 let dir = '';
 let server: ServerProcess;

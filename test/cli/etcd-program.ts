@@ -5,10 +5,9 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterAll, beforeAll } from '@jest/globals';
-import { onTestFinished } from '../support/cleanup.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { program as main } from '../support/program.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { program as main } from '../support/program.ts';
 
 export const fastElectionFlags = ['--heartbeat-interval=20', '--election-timeout=200'];
 

@@ -4,17 +4,16 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, it } from '@jest/globals';
-import { UsageError } from '../../runtime/options/flag-parser.js';
+import { UsageError } from '../../runtime/options/flag-parser.ts';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../apiserver/pki/certificates.js';
-import { FlagError, readSettings } from '../../cli/etcd/settings.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { etcdctl } from '../support/programs/etcd-process.js';
-import { freePorts } from '../support/network/free-ports.js';
+} from '../../apiserver/pki/certificates.ts';
+import { FlagError, readSettings } from '../../cli/etcd/settings.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { etcdctl } from '../support/programs/etcd-process.ts';
+import { freePorts } from '../support/network/free-ports.ts';
 import {
   allocateEndpoints,
   EtcdChildProcess,
@@ -22,7 +21,7 @@ import {
   fastElectionFlags,
   runEtcdToExit,
   useEtcdWrapper,
-} from './etcd-program.js';
+} from './etcd-program.ts';
 
 useEtcdWrapper();
 

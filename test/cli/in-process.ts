@@ -4,9 +4,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, beforeEach, jest } from '@jest/globals';
-import { startCluster, type Cluster, type ClusterOptions } from '../../cluster/index.js';
-import { program } from '../../cli/program.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../cluster/index.ts';
+import { program } from '../../cli/program.ts';
 
 /** Returns the path of a file in test/cli/inputs. */
 export const input = (name: string): string =>

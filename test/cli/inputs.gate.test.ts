@@ -2,10 +2,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { start } from '../support/servers/cluster-in-process.js';
-import { configMap, namespace } from '../support/objects/objects.js';
-import { input, useCli } from './in-process.js';
+import { start } from '../support/servers/cluster-in-process.ts';
+import { configMap, namespace } from '../support/objects/objects.ts';
+import { input, useCli } from './in-process.ts';
 
 const base = {
   crds: input('widget-crd.yaml'),

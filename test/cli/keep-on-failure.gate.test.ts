@@ -4,12 +4,11 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
-import { Viewer } from '../console/viewer.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { readReport } from '../support/read-report.js';
-import { program } from '../support/program.js';
-import { inputs, root } from '../checkers/test-controller/sweep.js';
+import { Viewer } from '../console/viewer.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { readReport } from '../support/read-report.ts';
+import { program } from '../support/program.ts';
+import { inputs, root } from '../checkers/test-controller/sweep.ts';
 
 const timeoutMs = 200_000;
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-keep-'));

@@ -3,10 +3,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect } from '@jest/globals';
-import { Kubectl } from '../support/programs/kubectl.js';
-import { until } from '../support/until.js';
-import { runCli, type useCli } from './in-process.js';
+import { Kubectl } from '../support/programs/kubectl.ts';
+import { until } from '../support/until.ts';
+import { runCli, type useCli } from './in-process.ts';
 
 /** A line whose commands succeed with the same output, or a line and a part of both errors. */
 type Step = string | readonly [line: string, error: string];

@@ -4,13 +4,12 @@ import { createServer, setGlobalProxyFromEnv } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { expect, it, jest } from '@jest/globals';
-import { sendToConsole, writeConsoleAddress } from '../../cli/learn/console-address.js';
-import { learn } from '../../cli/learn/learn.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { startBackend } from '../support/mock-servers/backend-server.js';
-import { startForwardProxy } from '../support/network/forward-proxy.js';
-import { useFiles } from '../support/use-files.js';
+import { sendToConsole, writeConsoleAddress } from '../../cli/learn/console-address.ts';
+import { learn } from '../../cli/learn/learn.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { startBackend } from '../support/mock-servers/backend-server.ts';
+import { startForwardProxy } from '../support/network/forward-proxy.ts';
+import { useFiles } from '../support/use-files.ts';
 
 it('learn heal heals one member, or all and waits for a leader', async () => {
   const received = [];

@@ -3,10 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
-import { onTestFinished } from '../support/cleanup.js';
-import { LearnProcess } from '../support/servers/learn-process.js';
-import { itNeeding } from '../support/needing.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { LearnProcess } from '../support/servers/learn-process.ts';
+import { itNeeding } from '../support/needing.ts';
 
 const itWithEtcdctl = itNeeding('etcdctl', spawnSync('etcdctl', ['version']).status === 0);
 

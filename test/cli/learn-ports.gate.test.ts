@@ -1,11 +1,10 @@
-import { expect, it } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished } from '../support/cleanup.js';
-import { program } from '../support/program.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { program } from '../support/program.ts';
 
 /** Leaves some of the probed ports bound, as if another program had taken them. */
 const keepPorts = (indexes) => `

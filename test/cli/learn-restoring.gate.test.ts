@@ -1,8 +1,7 @@
 // Tests conflicting console commands: a backup restore and concurrent member control.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ConsoleRequestError } from '../../console/control-commands.js';
-import { createProcessControl } from '../../cli/learn/console-adapter.js';
-import { startStore, type Store } from '../../store/start-store.js';
+import { ConsoleRequestError } from '../../console/control-commands.ts';
+import { createProcessControl } from '../../cli/learn/console-adapter.ts';
+import { startStore, type Store } from '../../store/start-store.ts';
 
 let store: Store;
 

@@ -6,13 +6,12 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Viewer } from '../console/viewer.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { Kubectl } from '../support/programs/kubectl.js';
-import { LearnProcess } from '../support/servers/learn-process.js';
-import { program } from '../support/program.js';
-import { runCommand } from '../support/servers/server-process.js';
+import { Viewer } from '../console/viewer.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { Kubectl } from '../support/programs/kubectl.ts';
+import { LearnProcess } from '../support/servers/learn-process.ts';
+import { program } from '../support/program.ts';
+import { runCommand } from '../support/servers/server-process.ts';
 
 let dir: string;
 beforeAll(async () => {

@@ -2,15 +2,14 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from '@jest/globals';
-import { createJoinToken } from '../../cluster/server/certs/join-token.js';
-import { systemTimeMs } from '../../runtime/time/clock.js';
-import { createClusterCa } from '../support/certificates/cluster-ca.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { program } from '../support/program.js';
-import { until } from '../support/until.js';
-import { useFiles } from '../support/use-files.js';
+import { createJoinToken } from '../../cluster/server/certs/join-token.ts';
+import { systemTimeMs } from '../../runtime/time/clock.ts';
+import { createClusterCa } from '../support/certificates/cluster-ca.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { program } from '../support/program.ts';
+import { until } from '../support/until.ts';
+import { useFiles } from '../support/use-files.ts';
 
 /** Starts a member whose --join names a closed port, so that it keeps waiting. */
 async function startJoiner(...launcher) {

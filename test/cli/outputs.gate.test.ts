@@ -1,5 +1,5 @@
 // Where the commands' output goes, with the redirections and pipes of a real shell.
-import { asRoot, describeAsRoot, itRuns } from '../docs/run-procedure.js';
+import { asRoot, describeAsRoot, itRuns } from '../docs/run-procedure.ts';
 
 const configMap = `echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}' > a.yaml`;
 

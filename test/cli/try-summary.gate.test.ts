@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
-import { summaryFormatters } from '../../cli/try/summary.js';
+import { reportOfRefusal } from '../../checkers/try/report/build-report.ts';
+import { summaryFormatters } from '../../cli/try/summary.ts';
 
 const warning = {
   rule: 'missing-secret',

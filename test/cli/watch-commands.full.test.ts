@@ -5,10 +5,9 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
-import { program } from '../support/program.js';
-import { runCommand, ServerProcess } from '../support/servers/server-process.js';
-import { until } from '../support/until.js';
+import { program } from '../support/program.ts';
+import { runCommand, ServerProcess } from '../support/servers/server-process.ts';
+import { until } from '../support/until.ts';
 
 let server: ServerProcess;
 const watchers: ChildProcess[] = [];

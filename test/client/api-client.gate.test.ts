@@ -6,19 +6,18 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { createServerCertificate } from '../../apiserver/pki/certificates.js';
-import { ApiClient } from '../../client/api-client.js';
-import { HttpTransport, openClient } from '../../client/transport/http-transport.js';
-import { readClientConfig } from '../../client/transport/kubeconfig-loader.js';
-import { formatKubeconfig } from '../../cli/client/kubeconfig-writer.js';
-import { atRevision } from '../../cli/history/at.js';
-import { systemTimeMs } from '../../runtime/time/clock.js';
-import { clientOf, root, serverOf, sibling, team } from '../support/certificates/ca-hierarchy.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { startForwardProxy } from '../support/network/forward-proxy.js';
-import { SteppedClock } from '../support/clocks/stepped-clock.js';
-import { until } from '../support/until.js';
+import { createServerCertificate } from '../../apiserver/pki/certificates.ts';
+import { ApiClient } from '../../client/api-client.ts';
+import { HttpTransport, openClient } from '../../client/transport/http-transport.ts';
+import { readClientConfig } from '../../client/transport/kubeconfig-loader.ts';
+import { formatKubeconfig } from '../../cli/client/kubeconfig-writer.ts';
+import { atRevision } from '../../cli/history/at.ts';
+import { systemTimeMs } from '../../runtime/time/clock.ts';
+import { clientOf, root, serverOf, sibling, team } from '../support/certificates/ca-hierarchy.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { startForwardProxy } from '../support/network/forward-proxy.ts';
+import { SteppedClock } from '../support/clocks/stepped-clock.ts';
+import { until } from '../support/until.ts';
 
 function isRunning(pid) {
   try {

@@ -4,10 +4,9 @@ import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { build } from 'esbuild';
-import { startCluster } from '../../cluster/index.js';
-import { root } from '../docs/pages.js';
+import { startCluster } from '../../cluster/index.ts';
+import { root } from '../docs/pages.ts';
 
 let cluster, directory;
 beforeAll(async () => {

@@ -1,20 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  afterAll,
-  afterEach,
-  beforeAll,
-  beforeEach,
-  describe,
-  expect,
-  it,
-  jest,
-} from '@jest/globals';
-import { connect } from '../../client/index.js';
-import { testClusterVariable } from '../../client/test-isolation.js';
-import { startCluster } from '../../cluster/index.js';
-import { systemTimeMs } from '../../runtime/time/clock.js';
+import { connect } from '../../client/index.ts';
+import { testClusterVariable } from '../../client/test-isolation.ts';
+import { startCluster } from '../../cluster/index.ts';
+import { systemTimeMs } from '../../runtime/time/clock.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-connect-'));
 const tokenFile = join(directory, 'token');

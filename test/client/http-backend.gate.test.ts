@@ -1,10 +1,9 @@
 // Responses that frontdesk's own server does not send. The mock answers as kube-apiserver does.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { expect, it } from '@jest/globals';
-import { connect, startInformer } from '../../client/index.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { ManualClock } from './list-watch/manual-clock.js';
+import { connect, startInformer } from '../../client/index.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { ManualClock } from './list-watch/manual-clock.ts';
 
 const pods = { apiVersion: 'v1', kind: 'Pod' };
 const pod = { ...pods, metadata: { name: 'web' } };

@@ -1,12 +1,11 @@
 // Runs the built `frontdesk/client` in processes of its own.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../cluster/index.js';
-import { root } from '../docs/pages.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { Relay } from '../support/network/relay.js';
+import { startCluster } from '../../cluster/index.ts';
+import { root } from '../docs/pages.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { Relay } from '../support/network/relay.ts';
 
 /** Resolves only if the process exits by itself, with 0. */
 const run = (type, script) =>

@@ -1,17 +1,16 @@
 // The client against a real kube-apiserver: broken connections, a restart, and flow control.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { connect, kinds, startInformer } from '../../client/index.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { program } from '../support/program.js';
-import { Relay, relayFaults } from '../support/network/relay.js';
-import { until } from '../support/until.js';
+import { connect, kinds, startInformer } from '../../client/index.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { program } from '../support/program.ts';
+import { Relay, relayFaults } from '../support/network/relay.ts';
+import { until } from '../support/until.ts';
 import {
   describeWithRealCluster,
   startProcess,
   startRealCluster,
   startScript,
-} from './real-cluster.js';
+} from './real-cluster.ts';
 
 const secrets = { ...kinds.Secret, namespace: 'default' };
 const versionsOf = (objects) =>

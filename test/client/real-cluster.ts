@@ -6,13 +6,13 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { connect } from '../../client/index.js';
-import { root } from '../docs/pages.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { EnvtestCertificates } from '../support/certificates/envtest-certificates.js';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
-import { withRealApiServer } from '../support/programs/real-apiserver.js';
-import { describeNeeding } from '../support/needing.js';
+import { connect } from '../../client/index.ts';
+import { root } from '../docs/pages.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { EnvtestCertificates } from '../support/certificates/envtest-certificates.ts';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
+import { withRealApiServer } from '../support/programs/real-apiserver.ts';
+import { describeNeeding } from '../support/needing.ts';
 
 export const kubeProgram = (name) => join(process.env.KUBE_BIN_DIR ?? '/nonexistent', name);
 

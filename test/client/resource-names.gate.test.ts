@@ -2,11 +2,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { useCli } from '../cli/in-process.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { configMap } from '../support/objects/objects.js';
-import { Kubectl } from '../support/programs/kubectl.js';
+import { useCli } from '../cli/in-process.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { configMap } from '../support/objects/objects.ts';
+import { Kubectl } from '../support/programs/kubectl.ts';
 
 const definitions = [
   ['argo.test', { kind: 'Application', plural: 'applications', shortNames: ['app', 'apps', 'x'] }],

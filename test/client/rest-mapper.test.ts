@@ -1,12 +1,11 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { expect, it } from '@jest/globals';
-import { ApiClient, ServerError } from '../../client/api-client.js';
-import { RestMapper } from '../../client/rest-mapper.js';
-import { HttpTransport, openClient } from '../../client/transport/http-transport.js';
-import { startCluster } from '../../cluster/index.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { widgets } from '../support/servers/cluster-in-process.js';
+import { ApiClient, ServerError } from '../../client/api-client.ts';
+import { RestMapper } from '../../client/rest-mapper.ts';
+import { HttpTransport, openClient } from '../../client/transport/http-transport.ts';
+import { startCluster } from '../../cluster/index.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { widgets } from '../support/servers/cluster-in-process.ts';
 
 it('findKind does not join a discovery request that another caller has given up', async () => {
   const server = createServer().listen(0, '127.0.0.1');

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../cluster/index.js';
+import { startCluster } from '../../cluster/index.ts';
 
 it.each(['securePort', 'listenClientUrls', 'listenMetricsUrls'])(
   'names %s when its port is in use',

@@ -2,10 +2,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, jest } from '@jest/globals';
-import { startCluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/clients/api-client.js';
-import { onTestFinished } from '../support/cleanup.js';
+import { startCluster } from '../../cluster/index.ts';
+import { ApiClient } from '../support/clients/api-client.ts';
+import { onTestFinished } from '../support/cleanup.ts';
 
 async function start(options) {
   const logged: object[] = [];

@@ -6,9 +6,8 @@ import { get, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { type Cluster, type LogLine } from '../../cluster/index.js';
-import { systemClock } from '../../runtime/time/clock.js';
+import { type Cluster, type LogLine } from '../../cluster/index.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
 import {
   credentialsOf,
   group,
@@ -16,8 +15,8 @@ import {
   objects,
   start,
   widgets,
-} from '../support/servers/cluster-in-process.js';
-import { configMap, crdVersion } from '../support/objects/objects.js';
+} from '../support/servers/cluster-in-process.ts';
+import { configMap, crdVersion } from '../support/objects/objects.ts';
 
 let tempDir = '';
 beforeAll(async () => {

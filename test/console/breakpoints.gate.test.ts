@@ -1,19 +1,18 @@
 // Tests pausing writes at breakpoints through the console of a real server.
 import type { ClientRequest } from 'node:http';
 import { request } from 'node:https';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { OpenedConsole } from '../../cluster/server/serving/console.js';
-import type { Breakpoint } from '../../console/events.js';
-import { FaultInjector } from '../../store/index.js';
-import { systemClock } from '../../runtime/time/clock.js';
+import type { OpenedConsole } from '../../cluster/server/serving/console.ts';
+import type { Breakpoint } from '../../console/events.ts';
+import { FaultInjector } from '../../store/index.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
 import {
   configmap,
   configmaps,
   TestServer,
   type HttpResponse,
-} from '../support/servers/running-server.js';
-import { ManualClock } from '../store/state/manual-clock.js';
-import { Viewer, type ViewerStream } from './viewer.js';
+} from '../support/servers/running-server.ts';
+import { ManualClock } from '../store/state/manual-clock.ts';
+import { Viewer, type ViewerStream } from './viewer.ts';
 
 let server: TestServer;
 let page: OpenedConsole;

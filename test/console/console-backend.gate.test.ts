@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { ConsoleBackend } from '../../console/console-backend.js';
+import { ConsoleBackend } from '../../console/console-backend.ts';
 
 it('stops a removed member after a restore was rejected', async () => {
   const killed = [];

@@ -1,10 +1,9 @@
 // Tests console control commands against several members, each with its own fault injector.
-import { describe, expect, it } from '@jest/globals';
-import { LocalMemberLink } from '../../console/member-link.js';
-import { ControlCommands } from '../../console/control-commands.js';
-import type { ConsoleEvent } from '../../console/events.js';
-import { FaultInjector, Trace } from '../../store/index.js';
-import { ManualClock } from '../store/state/manual-clock.js';
+import { LocalMemberLink } from '../../console/member-link.ts';
+import { ControlCommands } from '../../console/control-commands.ts';
+import type { ConsoleEvent } from '../../console/events.ts';
+import { FaultInjector, Trace } from '../../store/index.ts';
+import { ManualClock } from '../store/state/manual-clock.ts';
 
 const names = ['member-1', 'member-2', 'member-3'] as const;
 

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { listDiscardedChanges } from '../../console/discarded-changes.js';
+import { listDiscardedChanges } from '../../console/discarded-changes.ts';
 
 const deletionsOf = (keys) =>
   keys.map((key, n) => ({ type: 'changed', revision: n + 1, changes: [{ key, type: 'delete' }] }));

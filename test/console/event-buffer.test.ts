@@ -1,8 +1,7 @@
 // Tests which events of a busy cluster are replayed to a viewer that connects late.
-import { describe, expect, it } from '@jest/globals';
-import { EventBuffer } from '../../console/event-buffer.js';
-import type { ConsoleEvent } from '../../console/events.js';
-import { ClusterState } from '../../console/lessons/cluster-state.js';
+import { EventBuffer } from '../../console/event-buffer.ts';
+import type { ConsoleEvent } from '../../console/events.ts';
+import { ClusterState } from '../../console/lessons/cluster-state.ts';
 
 const of = { at: 0, member: 'member-1' };
 const request = (id: string, verb: string): ConsoleEvent => ({

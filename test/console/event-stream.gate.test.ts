@@ -2,11 +2,10 @@
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { EventBuffer } from '../../console/event-buffer.js';
-import { EventStream } from '../../console/event-stream.js';
-import type { ConsoleEvent } from '../../console/events.js';
-import { Viewer } from './viewer.js';
+import { EventBuffer } from '../../console/event-buffer.ts';
+import { EventStream } from '../../console/event-stream.ts';
+import type { ConsoleEvent } from '../../console/events.ts';
+import { Viewer } from './viewer.ts';
 
 const chronicle = new EventBuffer();
 const responses: ServerResponse[] = [];

@@ -1,21 +1,20 @@
 // Tests the key browser on a real server with many, large, compacted and forbidden keys.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ConsoleServer } from '../../console/console-server.js';
-import { keyHistory } from '../../console/key-history.js';
-import { KeyBrowser } from '../../console/key-browser.js';
-import type { Authorizer } from '../../apiserver/auth/authorization/authorizer.js';
-import type { OpenedConsole } from '../../cluster/server/serving/console.js';
-import { createKeyToResource } from '../../cluster/server/serving/key-to-resource.js';
-import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import { KeyLayout } from '../../apiserver/storage/keys.js';
-import { connectEtcd } from '../../store/index.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { startStore, type Store } from '../../store/start-store.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { kinds } from '../support/objects/kinds.js';
-import { configmap, configmaps, TestServer } from '../support/servers/running-server.js';
-import { Viewer } from './viewer.js';
+import { ConsoleServer } from '../../console/console-server.ts';
+import { keyHistory } from '../../console/key-history.ts';
+import { KeyBrowser } from '../../console/key-browser.ts';
+import type { Authorizer } from '../../apiserver/auth/authorization/authorizer.ts';
+import type { OpenedConsole } from '../../cluster/server/serving/console.ts';
+import { createKeyToResource } from '../../cluster/server/serving/key-to-resource.ts';
+import { builtInResources } from '../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.ts';
+import { KeyLayout } from '../../apiserver/storage/keys.ts';
+import { connectEtcd } from '../../store/index.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { startStore, type Store } from '../../store/start-store.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { kinds } from '../support/objects/kinds.ts';
+import { configmap, configmaps, TestServer } from '../support/servers/running-server.ts';
+import { Viewer } from './viewer.ts';
 
 interface Keys {
   readonly revision: number;

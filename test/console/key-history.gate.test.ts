@@ -1,11 +1,10 @@
 // Compares what the console says about a key with generated histories of writes.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { KeyResponse } from '../../console/api-types.js';
-import { changeCaption, keyCaption } from '../../console/ui/captions/selection.js';
-import { EventStore } from '../../console/ui/state/event-store.js';
-import { seededRandom } from '../store/consensus/raft/simulation.js';
-import { configmaps, TestServer } from '../support/servers/running-server.js';
-import { Viewer } from './viewer.js';
+import type { KeyResponse } from '../../console/api-types.ts';
+import { changeCaption, keyCaption } from '../../console/ui/captions/selection.ts';
+import { EventStore } from '../../console/ui/state/event-store.ts';
+import { seededRandom } from '../store/consensus/raft/simulation.ts';
+import { configmaps, TestServer } from '../support/servers/running-server.ts';
+import { Viewer } from './viewer.ts';
 
 let server: TestServer;
 let viewer: Viewer;

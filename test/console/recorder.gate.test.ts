@@ -1,11 +1,10 @@
 // Tests which requests of a busy server are recorded for the console.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { Recorder } from '../../console/recorder.js';
-import { RequestSampler } from '../../console/request-sampler.js';
-import type { ConsoleEvent } from '../../console/events.js';
-import { Trace } from '../../store/index.js';
-import { configmap, configmaps, TestServer } from '../support/servers/running-server.js';
-import { ManualClock } from '../store/state/manual-clock.js';
+import { Recorder } from '../../console/recorder.ts';
+import { RequestSampler } from '../../console/request-sampler.ts';
+import type { ConsoleEvent } from '../../console/events.ts';
+import { Trace } from '../../store/index.ts';
+import { configmap, configmaps, TestServer } from '../support/servers/running-server.ts';
+import { ManualClock } from '../store/state/manual-clock.ts';
 
 let server: TestServer;
 beforeAll(async () => {

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { describeWrite } from '../../console/request-details.js';
+import { describeWrite } from '../../console/request-details.ts';
 
 it('describeWrite describes the write inside the fence of an external etcd', () => {
   const [key, value] = [Buffer.from('/registry/pods/default/web'), Buffer.from('{}')];

@@ -1,11 +1,10 @@
 // Tests the console's request table and its links, on a running cluster.
-import { describe, expect, it } from '@jest/globals';
-import { startCluster } from '../../cluster/index.js';
-import { configFromOptions } from '../../cluster/flags/library-options.js';
-import { startServer } from '../../cluster/server/server.js';
-import { ApiClient } from '../support/clients/api-client.js';
-import { configMaps, controlledCluster } from '../support/servers/controlled-cluster.js';
-import { requestConsole, Viewer } from './viewer.js';
+import { startCluster } from '../../cluster/index.ts';
+import { configFromOptions } from '../../cluster/flags/library-options.ts';
+import { startServer } from '../../cluster/server/server.ts';
+import { ApiClient } from '../support/clients/api-client.ts';
+import { configMaps, controlledCluster } from '../support/servers/controlled-cluster.ts';
+import { requestConsole, Viewer } from './viewer.ts';
 
 const state = controlledCluster({ enableTestControls: true });
 const login = async () => Viewer.login(await state.cluster.consoleLink());

@@ -1,12 +1,11 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { tmpdir } from 'node:os';
-import type { OpenedConsole } from '../../cluster/server/serving/console.js';
-import { SessionAuth } from '../../console/session-auth.js';
-import { configmap, configmaps, TestServer } from '../support/servers/running-server.js';
-import { requestConsole, Viewer } from './viewer.js';
+import type { OpenedConsole } from '../../cluster/server/serving/console.ts';
+import { SessionAuth } from '../../console/session-auth.ts';
+import { configmap, configmaps, TestServer } from '../support/servers/running-server.ts';
+import { requestConsole, Viewer } from './viewer.ts';
 
 let server: TestServer;
 let page: OpenedConsole;

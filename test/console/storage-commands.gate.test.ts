@@ -1,15 +1,14 @@
 // Runs the commands of the lessons on a full store and on encryption against a real member.
-import { expect, it } from '@jest/globals';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ConsoleBackend } from '../../console/console-backend.js';
-import type { StorageAction } from '../../console/events.js';
-import { formatEncryptionConfig } from '../../console/lessons/encryption-config.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { FaultInjector } from '../../store/index.js';
-import { runCli } from '../cli/in-process.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { configmaps, TestServer } from '../support/servers/running-server.js';
+import { ConsoleBackend } from '../../console/console-backend.ts';
+import type { StorageAction } from '../../console/events.ts';
+import { formatEncryptionConfig } from '../../console/lessons/encryption-config.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { FaultInjector } from '../../store/index.ts';
+import { runCli } from '../cli/in-process.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { configmaps, TestServer } from '../support/servers/running-server.ts';
 
 const secrets = '/api/v1/namespaces/default/secrets';
 const key = '/registry/secrets/default/bank';

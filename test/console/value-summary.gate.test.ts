@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { summarizeValue } from '../../console/value-summary.js';
+import { summarizeValue } from '../../console/value-summary.ts';
 
 it.each([
   ['ConfigMap with no data', {}],

@@ -1,12 +1,11 @@
 // Tests what happens to breakpoints and faults when the last viewer disconnects. Uses a store
 // without an API server.
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { ConsoleServer } from '../../console/console-server.js';
-import { LocalMemberLink } from '../../console/member-link.js';
-import { maxHoldMs, FaultInjector, Trace } from '../../store/index.js';
-import { startStore, type Store } from '../../store/start-store.js';
-import { ManualClock } from '../store/state/manual-clock.js';
-import { Viewer, type ViewerStream } from './viewer.js';
+import { ConsoleServer } from '../../console/console-server.ts';
+import { LocalMemberLink } from '../../console/member-link.ts';
+import { maxHoldMs, FaultInjector, Trace } from '../../store/index.ts';
+import { startStore, type Store } from '../../store/start-store.ts';
+import { ManualClock } from '../store/state/manual-clock.ts';
+import { Viewer, type ViewerStream } from './viewer.ts';
 
 let store: Store;
 let clock: ManualClock;

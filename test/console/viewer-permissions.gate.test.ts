@@ -1,7 +1,6 @@
 // Tests permissions that change while a viewer is connected.
-import { expect, it } from '@jest/globals';
-import { ViewerPermissions } from '../../console/viewer-permissions.js';
-import { ManualClock } from '../store/state/manual-clock.js';
+import { ViewerPermissions } from '../../console/viewer-permissions.ts';
+import { ManualClock } from '../store/state/manual-clock.ts';
 
 const ada = { name: 'ada', uid: '', groups: [], extra: {} };
 const resourceOf = () => ({ group: '', version: 'v1', plural: 'pods', namespace: 'default' });

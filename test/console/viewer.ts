@@ -1,7 +1,7 @@
 // A console client for tests. It opens the login link, keeps the session cookie, reads the event
 // stream and sends control commands.
 import { request, type IncomingMessage } from 'node:http';
-import type { ConsoleEvent, ControlCommand } from '../../console/events.js';
+import type { ConsoleEvent, ControlCommand } from '../../console/events.ts';
 
 export interface ConsoleResponse {
   readonly code: number;

@@ -1,10 +1,9 @@
 // The in-process client and that of `frontdesk/client` give the same results and errors.
-import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { ApiError, connect } from '../../client/index.js';
-import { startCluster } from '../../cluster/index.js';
-import { map } from '../apiserver/rest/config-maps.js';
-import { websiteCrd, websites } from '../client/websites.js';
-import { onTestFinished } from '../support/cleanup.js';
+import { ApiError, connect } from '../../client/index.ts';
+import { startCluster } from '../../cluster/index.ts';
+import { map } from '../apiserver/rest/config-maps.ts';
+import { websiteCrd, websites } from '../client/websites.ts';
+import { onTestFinished } from '../support/cleanup.ts';
 
 const configMaps = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'default' };
 const pod = {

@@ -1,7 +1,6 @@
 // Contract cases for compaction and leases. Numbers in titles are etcd issues that the case
 // detects.
-import { expect } from '@jest/globals';
-import { StoreError, type KeyValueStore } from '../../store/index.js';
+import { StoreError, type KeyValueStore } from '../../store/index.ts';
 import {
   all,
   bytes,
@@ -18,8 +17,8 @@ import {
   text,
   txnOf,
   write,
-} from './operations.js';
-import type { RegisterCase } from './register-case.js';
+} from './operations.ts';
+import type { RegisterCase } from './register-case.ts';
 
 export function compactionAndLeaseCases(store: () => KeyValueStore, it: RegisterCase): void {
   it('accepts a compaction at 0 once on a fresh store', async () => {

@@ -1,6 +1,6 @@
 // Runs the contract suite through connectEtcd and the gRPC server, against an in-memory member.
-import { openMember, connectEtcd, startEtcdApi, type KeyValueStore } from '../../store/index.js';
-import { keyValueStoreContract } from './key-value-store.js';
+import { openMember, connectEtcd, startEtcdApi, type KeyValueStore } from '../../store/index.ts';
+import { keyValueStoreContract } from './key-value-store.ts';
 
 const onFatal = (error: unknown): never => {
   throw error;

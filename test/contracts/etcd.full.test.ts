@@ -1,10 +1,9 @@
 // Runs the contract suite against a real etcd. Each case needs an empty store and gets its own
 // process, which starts while the previous case runs.
-import { afterAll } from '@jest/globals';
-import { connectEtcd, type KeyValueStore } from '../../store/index.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { EtcdProcess, etcdVersion } from '../support/programs/etcd-process.js';
-import { keyValueStoreContract } from './key-value-store.js';
+import { connectEtcd, type KeyValueStore } from '../../store/index.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, etcdVersion } from '../support/programs/etcd-process.ts';
+import { keyValueStoreContract } from './key-value-store.ts';
 
 /** A known deviation of etcd 3.4.23. */
 const compactsTombstones = {

@@ -2,14 +2,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../../runtime/time/clock.js';
-import type { KeyValueStore } from '../../store/index.js';
-import { openInMemoryStore } from '../support/stores/in-memory-store.js';
-import { LocalStore } from '../support/stores/local-store.js';
-import { openLmdbBackend } from '../../store/backend/lmdb-backend.js';
-import { keyValueStoreContract } from './key-value-store.js';
-import { ModelStore } from './model-store.js';
-import { openStateMachine } from '../support/stores/open-state-machine.js';
+import { systemClock } from '../../runtime/time/clock.ts';
+import type { KeyValueStore } from '../../store/index.ts';
+import { openInMemoryStore } from '../support/stores/in-memory-store.ts';
+import { LocalStore } from '../support/stores/local-store.ts';
+import { openLmdbBackend } from '../../store/backend/lmdb-backend.ts';
+import { keyValueStoreContract } from './key-value-store.ts';
+import { ModelStore } from './model-store.ts';
+import { openStateMachine } from '../support/stores/open-state-machine.ts';
 
 keyValueStoreContract('ModelStore', () => Promise.resolve(new ModelStore()));
 

@@ -1,13 +1,12 @@
 // The KeyValueStore contract suite, which runs against every implementation. `open` returns a new
 // empty store for each case. The random cases compare the store with ModelStore.
-import { afterEach, beforeEach, describe, it } from '@jest/globals';
-import type { KeyValueStore } from '../../store/index.js';
-import { compactionAndLeaseCases } from './compaction-and-lease-cases.js';
-import { randomCases } from './random-cases.js';
-import { rangeCases } from './range-cases.js';
-import type { RegisterCase } from './register-case.js';
-import { txnCases } from './txn-cases.js';
-import { watchCases } from './watch-cases.js';
+import type { KeyValueStore } from '../../store/index.ts';
+import { compactionAndLeaseCases } from './compaction-and-lease-cases.ts';
+import { randomCases } from './random-cases.ts';
+import { rangeCases } from './range-cases.ts';
+import type { RegisterCase } from './register-case.ts';
+import { txnCases } from './txn-cases.ts';
+import { watchCases } from './watch-cases.ts';
 
 export type OpenStore = () => Promise<KeyValueStore>;
 

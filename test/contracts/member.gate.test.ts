@@ -1,9 +1,8 @@
-import { afterAll } from '@jest/globals';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openMember } from '../../store/index.js';
-import { keyValueStoreContract } from './key-value-store.js';
+import { openMember } from '../../store/index.ts';
+import { keyValueStoreContract } from './key-value-store.ts';
 
 const root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-contract-'));
 let created = 0;

@@ -2,7 +2,7 @@
 // revision, uses linear scans and has no lease expiry. It deliberately shares no code with
 // store/state/mvcc.
 import { setMaxListeners } from 'node:events';
-import { StoreError, unbounded } from '../../store/index.js';
+import { StoreError, unbounded } from '../../store/index.ts';
 import type {
   GrantedLease,
   Compare,
@@ -20,7 +20,7 @@ import type {
   WatchBatch,
   WatchEvent,
   WatchQuery,
-} from '../../store/index.js';
+} from '../../store/index.ts';
 
 interface Snapshot {
   readonly kvs: readonly KeyValue[];

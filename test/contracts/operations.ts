@@ -1,5 +1,5 @@
 // Helpers for the contract cases: byte conversion, single-op transactions and comparable forms.
-import { prefixEnd, StoreError } from '../../store/index.js';
+import { prefixEnd, StoreError } from '../../store/index.ts';
 import type {
   Compare,
   KeyValue,
@@ -13,7 +13,7 @@ import type {
   WatchBatch,
   WatchEvent,
   WatchQuery,
-} from '../../store/index.js';
+} from '../../store/index.ts';
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 export const text = (data: Uint8Array): string => Buffer.from(data).toString('latin1');

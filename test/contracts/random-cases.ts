@@ -1,13 +1,12 @@
 // Property-based cases. The store and ModelStore must give the same results and errors, and the
 // same ranges and watches at every uncompacted revision.
-import { expect } from '@jest/globals';
 import * as fc from 'fast-check';
-import { StoreError } from '../../store/index.js';
-import type { KeyRange, KeyValueStore, Op, RangeQuery, Txn, TxnResult } from '../../store/index.js';
-import { until } from '../support/until.js';
-import { ModelStore } from './model-store.js';
-import { all, bytes, collect, plainBatch, plainRange, plainTxn, put, txnOf } from './operations.js';
-import type { RegisterCase } from './register-case.js';
+import { StoreError } from '../../store/index.ts';
+import type { KeyRange, KeyValueStore, Op, RangeQuery, Txn, TxnResult } from '../../store/index.ts';
+import { until } from '../support/until.ts';
+import { ModelStore } from './model-store.ts';
+import { all, bytes, collect, plainBatch, plainRange, plainTxn, put, txnOf } from './operations.ts';
+import type { RegisterCase } from './register-case.ts';
 
 export type Step =
   | { readonly type: 'txn'; readonly txn: Txn }

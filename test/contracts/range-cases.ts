@@ -1,6 +1,5 @@
 // Contract cases for etcd's Range: key selection, revisions, sorting and limits.
-import { expect } from '@jest/globals';
-import { prefixEnd, type KeyValueStore, type RangeQuery } from '../../store/index.js';
+import { prefixEnd, type KeyValueStore, type RangeQuery } from '../../store/index.ts';
 import {
   all,
   between,
@@ -12,8 +11,8 @@ import {
   range,
   text,
   write,
-} from './operations.js';
-import type { RegisterCase } from './register-case.js';
+} from './operations.ts';
+import type { RegisterCase } from './register-case.ts';
 
 export function rangeCases(store: () => KeyValueStore, it: RegisterCase): void {
   const keys = async (query: RangeQuery): Promise<string[]> =>

@@ -2,11 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll } from '@jest/globals';
-import { connectEtcd, openMember } from '../../store/index.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
-import { resourceStorageContract } from './resource-storage.js';
+import { connectEtcd, openMember } from '../../store/index.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
+import { resourceStorageContract } from './resource-storage.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'frontdesk-contract-'));
 const onFatal = (error: unknown): never => {

@@ -1,8 +1,8 @@
 // Runs the ResourceStorage contract on the stores that need neither a disk nor another process.
-import { openMember } from '../../store/index.js';
-import { openInMemoryStore } from '../support/stores/in-memory-store.js';
-import { ModelStore } from './model-store.js';
-import { resourceStorageContract } from './resource-storage.js';
+import { openMember } from '../../store/index.ts';
+import { openInMemoryStore } from '../support/stores/in-memory-store.ts';
+import { ModelStore } from './model-store.ts';
+import { resourceStorageContract } from './resource-storage.ts';
 
 const onFatal = (error: unknown): never => {
   throw error;

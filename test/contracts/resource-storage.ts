@@ -1,21 +1,20 @@
 // The ResourceStorage contract suite, which runs on every KeyValueStore implementation. Each case
 // has a key prefix of its own, so `open` may return stores that share their data.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import { createStorage } from '../../cluster/server/storage-backend/create-storage.js';
-import { KeyLayout } from '../../apiserver/storage/keys.js';
-import { requireUnchanged } from '../../apiserver/storage/preconditions.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { StoreError } from '../../store/index.js';
-import { kindsOver } from '../support/objects/kinds.js';
-import { parse, WatchLog } from '../support/servers/rest-fixture.js';
-import { until } from '../support/until.js';
-import type { OpenStore } from './key-value-store.js';
-import { get, put, putOp, text } from './operations.js';
-import { Memory } from '../../runtime/memory/memory.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.ts';
+import { builtInResources } from '../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.ts';
+import { createStorage } from '../../cluster/server/storage-backend/create-storage.ts';
+import { KeyLayout } from '../../apiserver/storage/keys.ts';
+import { requireUnchanged } from '../../apiserver/storage/preconditions.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { StoreError } from '../../store/index.ts';
+import { kindsOver } from '../support/objects/kinds.ts';
+import { parse, WatchLog } from '../support/servers/rest-fixture.ts';
+import { until } from '../support/until.ts';
+import type { OpenStore } from './key-value-store.ts';
+import { get, put, putOp, text } from './operations.ts';
+import { Memory } from '../../runtime/memory/memory.ts';
 
 const resources = new ResourceRegistry(builtInResources(kindsOver('10.0.0.0/24')));
 const fresh = { type: 'fresh' };

@@ -1,7 +1,6 @@
 // Contract cases for etcd's Txn, Put and DeleteRange: comparisons, branches, atomicity and
 // validation.
-import { expect } from '@jest/globals';
-import type { Compare, KeyValueStore, Op, Txn } from '../../store/index.js';
+import type { Compare, KeyValueStore, Op, Txn } from '../../store/index.ts';
 import {
   all,
   between,
@@ -20,8 +19,8 @@ import {
   text,
   txnOf,
   write,
-} from './operations.js';
-import type { RegisterCase } from './register-case.js';
+} from './operations.ts';
+import type { RegisterCase } from './register-case.ts';
 
 const nested = (txn: Txn): Op => ({ type: 'txn', txn });
 

@@ -1,7 +1,6 @@
 // Contract cases for etcd's watch guarantees: every revision is delivered once, atomically and in
 // order. Numbers in titles are etcd issues that the case detects.
-import { expect } from '@jest/globals';
-import type { KeyValueStore, WatchBatch, WatchQuery } from '../../store/index.js';
+import type { KeyValueStore, WatchBatch, WatchQuery } from '../../store/index.ts';
 import {
   all,
   between,
@@ -16,8 +15,8 @@ import {
   range,
   rangeOp,
   write,
-} from './operations.js';
-import type { RegisterCase } from './register-case.js';
+} from './operations.ts';
+import type { RegisterCase } from './register-case.ts';
 
 export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
   const seen = async (query: WatchQuery, last: number) =>

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { getInt, getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { startCluster } from '../../cluster/index.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { until } from '../support/clients/until-object.js';
+import { getInt, getObject } from '../../apiserver/apimachinery/field-accessors.ts';
+import { startCluster } from '../../cluster/index.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { until } from '../support/clients/until-object.ts';
 
 it("a policy's status has the type errors of each expression and messageExpression", async () => {
   const cluster = await startCluster();

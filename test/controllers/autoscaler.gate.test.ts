@@ -1,7 +1,6 @@
-import { expect, test } from '@jest/globals';
-import { createAutoscaler } from '../../controllers/autoscaler/autoscaler.js';
-import { reconcile } from '../support/servers/reconcile.js';
-import { autoscaler, deployment, ownedPod } from '../support/objects/workloads.js';
+import { createAutoscaler } from '../../controllers/autoscaler/autoscaler.ts';
+import { reconcile } from '../support/servers/reconcile.ts';
+import { autoscaler, deployment, ownedPod } from '../support/objects/workloads.ts';
 
 /** Returns a function that reconciles Pods with the given CPU use. `null` is an unready Pod. */
 function start(spec = {}, requests = { cpu: '100m' }) {

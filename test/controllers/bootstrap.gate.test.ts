@@ -1,10 +1,9 @@
 // Tests the objects that a new cluster starts with.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
-import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
-import { startControllers } from '../../controllers/registry.js';
-import { RestFixture } from '../support/servers/rest-fixture.js';
-import { createControllerApi } from '../../cluster/server/create-controller-api.js';
+import { bootstrap } from '../../apiserver/bootstrap/bootstrap.ts';
+import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.ts';
+import { startControllers } from '../../controllers/registry.ts';
+import { RestFixture } from '../support/servers/rest-fixture.ts';
+import { createControllerApi } from '../../cluster/server/create-controller-api.ts';
 
 let fixture: RestFixture;
 beforeEach(async () => {

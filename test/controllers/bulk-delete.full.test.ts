@@ -1,12 +1,11 @@
 // Bulk deletions run with bounded concurrency and in a single pass over the objects.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { startControllers } from '../../controllers/registry.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { KeyValueStore } from '../../store/index.js';
-import { withStoreLatency } from '../support/stores/store-latency.js';
-import { CrdFixture, crd, crdResource } from './crd-fixture.js';
-import { defaultConcurrency } from '../../runtime/concurrency/in-parallel.js';
-import { createControllerApi } from '../../cluster/server/create-controller-api.js';
+import { startControllers } from '../../controllers/registry.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { KeyValueStore } from '../../store/index.ts';
+import { withStoreLatency } from '../support/stores/store-latency.ts';
+import { CrdFixture, crd, crdResource } from './crd-fixture.ts';
+import { defaultConcurrency } from '../../runtime/concurrency/in-parallel.ts';
+import { createControllerApi } from '../../cluster/server/create-controller-api.ts';
 
 const maps = { resource: 'configmaps', namespace: 'full' };
 const count = 130;

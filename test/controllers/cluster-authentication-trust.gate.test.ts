@@ -3,11 +3,10 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { mergeAuthenticationInfo } from '../../controllers/cluster-authentication-trust.js';
-import type { Cluster } from '../../cluster/index.js';
-import { createCa } from '../../apiserver/pki/certificates.js';
-import { start } from '../support/servers/cluster-in-process.js';
+import { mergeAuthenticationInfo } from '../../controllers/cluster-authentication-trust.ts';
+import type { Cluster } from '../../cluster/index.ts';
+import { createCa } from '../../apiserver/pki/certificates.ts';
+import { start } from '../support/servers/cluster-in-process.ts';
 
 type Data = Readonly<Record<string, string>>;
 

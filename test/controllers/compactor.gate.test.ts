@@ -1,7 +1,6 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { defaultCompactionIntervalMs, startCompactor } from '../../controllers/compactor.js';
-import { openInMemoryStore } from '../support/stores/in-memory-store.js';
-import { SteppedClock } from '../support/clocks/stepped-clock.js';
+import { defaultCompactionIntervalMs, startCompactor } from '../../controllers/compactor.ts';
+import { openInMemoryStore } from '../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../support/clocks/stepped-clock.ts';
 
 const nextTick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 

@@ -1,14 +1,14 @@
 // A REST fixture that serves custom resources, and builders for CRDs.
 import { setImmediate as turn } from 'node:timers/promises';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { coreControllers, startControllers } from '../../controllers/registry.js';
-import { serveCrds } from '../../apiserver/crd/crd-serving.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { coreControllers, startControllers } from '../../controllers/registry.ts';
+import { serveCrds } from '../../apiserver/crd/crd-serving.ts';
 import {
   RestFixture,
   type TestResponse,
   type TestRequest,
-} from '../support/servers/rest-fixture.js';
-import { createControllerApi } from '../../cluster/server/create-controller-api.js';
+} from '../support/servers/rest-fixture.ts';
+import { createControllerApi } from '../../cluster/server/create-controller-api.ts';
 
 export const crdResource = {
   group: 'apiextensions.k8s.io',

@@ -1,10 +1,9 @@
 // Writes of large custom resources yield to the event loop, as those of built-in kinds do (see
 // test/apiserver/rest/write-yielder.gate.test.ts).
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { Verb } from '../../apiserver/kinds/resource.js';
-import { countLoopIterationsUntil } from '../apiserver/rest/loop-iterations.js';
-import { CrdFixture, crd } from './crd-fixture.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import type { Verb } from '../../apiserver/kinds/resource.ts';
+import { countLoopIterationsUntil } from '../apiserver/rest/loop-iterations.ts';
+import { CrdFixture, crd } from './crd-fixture.ts';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

@@ -1,12 +1,11 @@
-import { expect, test } from '@jest/globals';
-import { disruptionController } from '../../controllers/disruption.js';
-import { reconcile, timeAt } from '../support/servers/reconcile.js';
+import { disruptionController } from '../../controllers/disruption.ts';
+import { reconcile, timeAt } from '../support/servers/reconcile.ts';
 import {
   daemonSet,
   disruptionBudget,
   ownedPod,
   statefulSet,
-} from '../support/objects/workloads.js';
+} from '../support/objects/workloads.ts';
 
 const set = statefulSet('web', { replicas: 4 });
 

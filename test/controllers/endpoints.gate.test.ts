@@ -1,8 +1,7 @@
-import { expect, test } from '@jest/globals';
-import { endpointSliceController } from '../../controllers/endpoints/endpoint-slices.js';
-import { createEndpointsController } from '../../controllers/endpoints/endpoints.js';
-import { reconcile } from '../support/servers/reconcile.js';
-import { deployment, ownedPod, service, summarize } from '../support/objects/workloads.js';
+import { endpointSliceController } from '../../controllers/endpoints/endpoint-slices.ts';
+import { createEndpointsController } from '../../controllers/endpoints/endpoints.ts';
+import { reconcile } from '../support/servers/reconcile.ts';
+import { deployment, ownedPod, service, summarize } from '../support/objects/workloads.ts';
 
 const endpointsController = createEndpointsController();
 const web = service('web');

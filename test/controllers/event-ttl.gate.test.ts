@@ -1,9 +1,8 @@
 // Tests the expiry of Events that are no longer updated.
-import { expect, it } from '@jest/globals';
-import { eventTtlMs, eventScanIntervalMs } from '../../controllers/event-ttl.js';
-import { untilGone } from '../support/clients/until-object.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { start } from '../support/servers/cluster-in-process.js';
+import { eventTtlMs, eventScanIntervalMs } from '../../controllers/event-ttl.ts';
+import { untilGone } from '../support/clients/until-object.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { start } from '../support/servers/cluster-in-process.ts';
 
 const event = (name: string) => ({
   apiVersion: 'v1',

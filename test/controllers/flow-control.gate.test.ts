@@ -1,10 +1,9 @@
 // Tests the controllers that maintain the default APF objects and the Dangling condition.
-import { expect, it } from '@jest/globals';
-import type { KubeObject, LocalClient } from '../../cluster/index.js';
-import { getInt, isSet } from '../../apiserver/apimachinery/field-accessors.js';
-import { until, untilGone } from '../support/clients/until-object.js';
-import { start } from '../support/servers/cluster-in-process.js';
-import { DeferredTimerClock } from '../support/clocks/deferred-timer-clock.js';
+import type { KubeObject, LocalClient } from '../../cluster/index.ts';
+import { getInt, isSet } from '../../apiserver/apimachinery/field-accessors.ts';
+import { until, untilGone } from '../support/clients/until-object.ts';
+import { start } from '../support/servers/cluster-in-process.ts';
+import { DeferredTimerClock } from '../support/clocks/deferred-timer-clock.ts';
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
 const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';

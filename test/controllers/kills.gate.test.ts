@@ -3,16 +3,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { inParallel } from '../../runtime/concurrency/in-parallel.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { configMap, pod } from '../support/objects/objects.js';
-import { dependentOf, secret } from '../support/objects/owners.js';
-import { ServerProcess } from '../support/servers/server-process.js';
-import { until } from '../support/until.js';
+import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { configMap, pod } from '../support/objects/objects.ts';
+import { dependentOf, secret } from '../support/objects/owners.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
+import { until } from '../support/until.ts';
 
 const killCount = Number(process.env['DELETION_KILLS'] ?? 1);
 const timeoutMs = killCount * 120_000;

@@ -1,7 +1,6 @@
 // The behavior that Kubernetes 1.37 turns on in the controllers.
-import { expect, it } from '@jest/globals';
-import { cluster137 } from '../support/servers/cluster-137.js';
-import { autoscaler, deployment, statefulSet } from '../support/objects/workloads.js';
+import { cluster137 } from '../support/servers/cluster-137.ts';
+import { autoscaler, deployment, statefulSet } from '../support/objects/workloads.ts';
 
 const cluster = cluster137({ simulatedNodes: 1 });
 const conditionOf = ({ status }, type) => status?.conditions?.find((it) => it.type === type);

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
-import { certificateRequest } from '../support/certificates/certificate-request.js';
-import { cluster137 } from '../support/servers/cluster-137.js';
-import { DeferredTimerClock } from '../support/clocks/deferred-timer-clock.js';
-import { until } from '../support/until.js';
+import { pemBlocks } from '../../apiserver/apimachinery/pem.ts';
+import { certificateRequest } from '../support/certificates/certificate-request.ts';
+import { cluster137 } from '../support/servers/cluster-137.ts';
+import { DeferredTimerClock } from '../support/clocks/deferred-timer-clock.ts';
+import { until } from '../support/until.ts';
 
 const clock = new DeferredTimerClock();
 // oxlint-disable-next-line frontdesk/deterministic -- The test's clock starts at the real time.

@@ -1,10 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../cluster/index.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { until } from '../support/until.js';
+import { startCluster } from '../../cluster/index.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { until } from '../support/until.ts';
 
 const binding = {
   apiVersion: 'rbac.authorization.k8s.io/v1',

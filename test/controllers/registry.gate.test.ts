@@ -1,10 +1,9 @@
 // Tests the built-in controllers together: system objects, namespace deletion, garbage collection.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
-import { coreControllers, startControllers } from '../../controllers/registry.js';
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { RestFixture, type TestRequest } from '../support/servers/rest-fixture.js';
-import { createControllerApi } from '../../cluster/server/create-controller-api.js';
+import { bootstrap } from '../../apiserver/bootstrap/bootstrap.ts';
+import { coreControllers, startControllers } from '../../controllers/registry.ts';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { RestFixture, type TestRequest } from '../support/servers/rest-fixture.ts';
+import { createControllerApi } from '../../cluster/server/create-controller-api.ts';
 
 const maps = { resource: 'configmaps' };
 

@@ -1,24 +1,24 @@
 // Runs all built-in controllers over an encrypted in-memory store and a fake clock. A test decides
 // when they crash, which resource is listed late, and which one has lost its key.
 import { setImmediate as nextIteration } from 'node:timers/promises';
-import { apiServer } from '../../apiserver/apimachinery/user-info.js';
-import { seedMissing } from '../../apiserver/bootstrap/seed.js';
-import { serveCrds } from '../../apiserver/crd/crd-serving.js';
-import { EncryptingStore, readEncryptionConfig } from '../../apiserver/encryption/index.js';
-import { localClient } from '../../apiserver/rest/local-client.js';
-import { StoreDecorator } from '../../apiserver/storage/store-decorator.js';
-import { createControllerApi } from '../../cluster/server/create-controller-api.js';
-import { CollectorHandle } from '../../controllers/framework/collector-handle.js';
+import { apiServer } from '../../apiserver/apimachinery/user-info.ts';
+import { seedMissing } from '../../apiserver/bootstrap/seed.ts';
+import { serveCrds } from '../../apiserver/crd/crd-serving.ts';
+import { EncryptingStore, readEncryptionConfig } from '../../apiserver/encryption/index.ts';
+import { localClient } from '../../apiserver/rest/local-client.ts';
+import { StoreDecorator } from '../../apiserver/storage/store-decorator.ts';
+import { createControllerApi } from '../../cluster/server/create-controller-api.ts';
+import { CollectorHandle } from '../../controllers/framework/collector-handle.ts';
 import {
   coreControllers,
   optionalControllers,
   startControllers,
-} from '../../controllers/registry.js';
-import { simulatedControllers, Simulation } from '../../simulation/simulation.js';
-import { StoreError } from '../../store/index.js';
-import { namespace } from '../support/objects/objects.js';
-import { RestFixture } from '../support/servers/rest-fixture.js';
-import { onTestFinished } from '../support/cleanup.js';
+} from '../../controllers/registry.ts';
+import { simulatedControllers, Simulation } from '../../simulation/simulation.ts';
+import { StoreError } from '../../store/index.ts';
+import { namespace } from '../support/objects/objects.ts';
+import { RestFixture } from '../support/servers/rest-fixture.ts';
+import { onTestFinished } from '../support/cleanup.ts';
 
 const keysOf = await readEncryptionConfig(`
 apiVersion: apiserver.config.k8s.io/v1

@@ -1,7 +1,7 @@
 // The workloads of restarts.gate.test.ts. `prepare` creates objects and returns the step that the
 // controllers must complete. `resources` are disturbed in turn, and `remaining` lists their objects
 // at the end, as Kubernetes leaves them.
-import { configMap, namespace, pod } from '../support/objects/objects.js';
+import { configMap, namespace, pod } from '../support/objects/objects.ts';
 import {
   dependentOf,
   held,
@@ -9,7 +9,7 @@ import {
   serving,
   widget,
   widgetCrd,
-} from '../support/objects/owners.js';
+} from '../support/objects/owners.ts';
 import {
   claim,
   claimTemplate,
@@ -18,7 +18,7 @@ import {
   job,
   service,
   statefulSet,
-} from '../support/objects/workloads.js';
+} from '../support/objects/workloads.ts';
 
 async function createAndSettle(fixture, object) {
   const created = await fixture.client.create(object);

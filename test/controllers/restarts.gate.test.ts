@@ -1,8 +1,7 @@
 // Crashes the controllers after each write of a workload, and restarts them with one resource that
 // they cannot see yet. The final objects must equal those of an undisturbed run.
-import { describe, expect, it } from '@jest/globals';
-import { RestartFixture } from './restart-fixture.js';
-import { workloads } from './restart-workloads.js';
+import { RestartFixture } from './restart-fixture.ts';
+import { workloads } from './restart-workloads.ts';
 
 async function run(workload, maxWrites, recover) {
   const fixture = await new RestartFixture(workload).open();

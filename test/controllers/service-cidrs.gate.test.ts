@@ -1,8 +1,7 @@
 // Tests the creation and deletion of ServiceCIDRs.
-import { expect, it } from '@jest/globals';
-import type { KubeObject } from '../../cluster/index.js';
-import { until, untilGone } from '../support/clients/until-object.js';
-import { start } from '../support/servers/cluster-in-process.js';
+import type { KubeObject } from '../../cluster/index.ts';
+import { until, untilGone } from '../support/clients/until-object.ts';
+import { start } from '../support/servers/cluster-in-process.ts';
 
 const range = (name: string, ...cidrs: string[]) => ({
   apiVersion: 'networking.k8s.io/v1',

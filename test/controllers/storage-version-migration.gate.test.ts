@@ -1,15 +1,14 @@
 // After a storage version change, objects in the old version are still served, and a
 // StorageVersionMigration rewrites them.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster, type Cluster, type KubeObject } from '../../cluster/index.js';
-import { until } from '../support/clients/until-object.js';
+import { startCluster, type Cluster, type KubeObject } from '../../cluster/index.ts';
+import { until } from '../support/clients/until-object.ts';
 import {
   host,
   hostCrd,
   hostVersions,
   startConverter,
-} from '../support/mock-servers/converted-hosts.js';
-import type { WebhookServer } from '../support/mock-servers/webhook-server.js';
+} from '../support/mock-servers/converted-hosts.ts';
+import type { WebhookServer } from '../support/mock-servers/webhook-server.ts';
 
 let hook: WebhookServer;
 let cluster: Cluster;

@@ -1,8 +1,7 @@
 // Tests that a controller's change of a custom resource's metadata loses none of its stored fields.
-import { describe, expect, it } from '@jest/globals';
-import { configMap, namespace } from '../support/objects/objects.js';
-import { dependentOf, held, widget, widgetCrd } from '../support/objects/owners.js';
-import { openFixture } from './restart-fixture.js';
+import { configMap, namespace } from '../support/objects/objects.ts';
+import { dependentOf, held, widget, widgetCrd } from '../support/objects/owners.ts';
+import { openFixture } from './restart-fixture.ts';
 
 const objectOf = (properties) => ({ type: 'object', properties });
 const version = (name, fields, options) => {

@@ -1,11 +1,10 @@
 // Tests that the controllers change nothing on account of objects that they cannot see.
-import { expect, it } from '@jest/globals';
-import { namespace, pod } from '../support/objects/objects.js';
-import { held, secret, serving, widget, widgetCrd } from '../support/objects/owners.js';
-import { claimTemplate, deployment, service, statefulSet } from '../support/objects/workloads.js';
-import { openFixture } from './restart-fixture.js';
-import { createServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.js';
-import { KeyLayout } from '../../apiserver/storage/keys.js';
+import { namespace, pod } from '../support/objects/objects.ts';
+import { held, secret, serving, widget, widgetCrd } from '../support/objects/owners.ts';
+import { claimTemplate, deployment, service, statefulSet } from '../support/objects/workloads.ts';
+import { openFixture } from './restart-fixture.ts';
+import { createServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.ts';
+import { KeyLayout } from '../../apiserver/storage/keys.ts';
 
 const quota = (hard) => ({
   apiVersion: 'v1',

@@ -4,19 +4,18 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
-import { runCli } from '../cli/in-process.js';
-import { Random } from '../store-simulation/random.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { Kubectl } from '../support/programs/kubectl.js';
+import { runCli } from '../cli/in-process.ts';
+import { Random } from '../store-simulation/random.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { Kubectl } from '../support/programs/kubectl.ts';
 import {
   expectedDeletions,
   findDeletions,
   generateHistory,
   writeHistory,
-} from './apply-deletions.js';
-import { realBinary, withOurServer, withRealServer } from './fields/servers.js';
-import { itNeeding } from '../support/needing.js';
+} from './apply-deletions.ts';
+import { realBinary, withOurServer, withRealServer } from './fields/servers.ts';
+import { itNeeding } from '../support/needing.ts';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const historyCount = Number(process.env['APPLY_HISTORIES'] ?? 6);

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Random } from '../store-simulation/random.js';
+import type { Random } from '../store-simulation/random.ts';
 
 const deployment = (app: string, spec = {}) => ({
   spec: {

@@ -1,14 +1,13 @@
 // Sends the same writes to the two versions of a custom resource on frontdesk and on a real
 // kube-apiserver, and compares the responses and the managers. It also compares printer columns.
 import { existsSync } from 'node:fs';
-import { expect } from '@jest/globals';
-import { createGenerator, dependsOnMapOrder, spec } from '../cli/output/json-path-cases.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { Random } from '../store-simulation/random.js';
-import { until } from '../support/until.js';
-import { startWebhook } from '../support/mock-servers/webhook-server.js';
-import { realBinary, withOurServer, withRealServer } from './fields/servers.js';
-import { itNeeding } from '../support/needing.js';
+import { createGenerator, dependsOnMapOrder, spec } from '../cli/output/json-path-cases.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { Random } from '../store-simulation/random.ts';
+import { until } from '../support/until.ts';
+import { startWebhook } from '../support/mock-servers/webhook-server.ts';
+import { realBinary, withOurServer, withRealServer } from './fields/servers.ts';
+import { itNeeding } from '../support/needing.ts';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const sequenceCount = Number(process.env['VERSION_CASES'] ?? 40);

@@ -3,14 +3,13 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { expect } from '@jest/globals';
-import { Random } from '../store-simulation/random.js';
-import { realBinary, withRealServer } from './fields/servers.js';
-import { generateGraphs, isClusterScoped } from './garbage-collection/graphs.js';
-import { isAtRest, isReachable, isSettled, setNode, toNode } from './garbage-collection/model.js';
-import { createObjects, generateRounds } from './garbage-collection/rounds.js';
-import { listObjects, openOurs, openReference } from './garbage-collection/sides.js';
-import { itNeeding } from '../support/needing.js';
+import { Random } from '../store-simulation/random.ts';
+import { realBinary, withRealServer } from './fields/servers.ts';
+import { generateGraphs, isClusterScoped } from './garbage-collection/graphs.ts';
+import { isAtRest, isReachable, isSettled, setNode, toNode } from './garbage-collection/model.ts';
+import { createObjects, generateRounds } from './garbage-collection/rounds.ts';
+import { listObjects, openOurs, openReference } from './garbage-collection/sides.ts';
+import { itNeeding } from '../support/needing.ts';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const itWithServer = itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary));

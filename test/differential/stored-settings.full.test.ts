@@ -3,12 +3,12 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expectResultsAt, flagsAt, sharedCases } from '../cluster/server/stored-settings.js';
-import { EnvtestCertificates } from '../support/certificates/envtest-certificates.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { itNeeding } from '../support/needing.js';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
-import { withRealApiServer } from '../support/programs/real-apiserver.js';
+import { expectResultsAt, flagsAt, sharedCases } from '../cluster/server/stored-settings.ts';
+import { EnvtestCertificates } from '../support/certificates/envtest-certificates.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { itNeeding } from '../support/needing.ts';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
+import { withRealApiServer } from '../support/programs/real-apiserver.ts';
 
 const binary = join(process.env['KUBE_BIN_DIR'] ?? '', 'kube-apiserver');
 

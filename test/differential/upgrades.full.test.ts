@@ -4,13 +4,12 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
-import { startCluster } from '../../cluster/index.js';
-import { ApiClient } from '../support/clients/api-client.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { EnvtestCertificates } from '../support/certificates/envtest-certificates.js';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
-import { withRealApiServer } from '../support/programs/real-apiserver.js';
+import { startCluster } from '../../cluster/index.ts';
+import { ApiClient } from '../support/clients/api-client.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { EnvtestCertificates } from '../support/certificates/envtest-certificates.ts';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
+import { withRealApiServer } from '../support/programs/real-apiserver.ts';
 import {
   claimTemplate,
   deployment,
@@ -18,8 +17,8 @@ import {
   podTemplate,
   service,
   statefulSet,
-} from '../support/objects/workloads.js';
-import { itNeeding } from '../support/needing.js';
+} from '../support/objects/workloads.ts';
+import { itNeeding } from '../support/needing.ts';
 
 const binary = join(process.env['KUBE_BIN_DIR'] ?? '', 'kube-apiserver');
 

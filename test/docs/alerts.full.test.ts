@@ -1,9 +1,8 @@
 // Runs Prometheus with the guide's configuration and the rule file, beside a cluster that fails.
-import { it } from '@jest/globals';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { blocksOf } from './pages.js';
-import { pageTimeoutMs } from './run-page.js';
-import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { blocksOf } from './pages.ts';
+import { pageTimeoutMs } from './run-page.ts';
+import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.ts';
 
 const configuration = blocksOf('docs/guides/monitor-a-server.md').find(({ code }) =>
   code.includes('scrape_configs'),

@@ -1,8 +1,7 @@
 // The commands of run-a-cluster.md, back-up-and-restore.md and work-with-etcd.md, for the tests that
 // run each procedure after the failure that it is for. See run-procedure.ts.
-import { it } from '@jest/globals';
-import { pageTimeoutMs } from './run-page.js';
-import { runProcedure, sectionCommands } from './run-procedure.js';
+import { pageTimeoutMs } from './run-page.ts';
+import { runProcedure, sectionCommands } from './run-procedure.ts';
 
 export const clusterGuide = (heading) => sectionCommands('docs/guides/run-a-cluster.md', heading);
 export const etcdGuide = (heading) => sectionCommands('docs/guides/work-with-etcd.md', heading);

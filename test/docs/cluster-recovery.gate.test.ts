@@ -1,4 +1,4 @@
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
 import {
   continueFromA,
   createRecoveryKey,
@@ -9,7 +9,7 @@ import {
   serveC,
   startThree,
   takeSnapshot,
-} from './cluster-procedures.js';
+} from './cluster-procedures.ts';
 
 describeWithEtcd('procedures for a lost quorum', () => {
   itRecovers(

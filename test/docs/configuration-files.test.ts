@@ -2,13 +2,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { readSettingsText } from '../../apiserver/apimachinery/settings-text.js';
-import { parseAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.js';
-import { compileAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/config-validation.js';
-import { parseAuthorizationConfiguration } from '../../cluster/server/auth/authorization-configuration.js';
-import { startAccessWebhook } from '../support/mock-servers/access-webhook.js';
-import { readPage } from './pages.js';
+import { readSettingsText } from '../../apiserver/apimachinery/settings-text.ts';
+import { parseAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.ts';
+import { compileAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/config-validation.ts';
+import { parseAuthorizationConfiguration } from '../../cluster/server/auth/authorization-configuration.ts';
+import { startAccessWebhook } from '../support/mock-servers/access-webhook.ts';
+import { readPage } from './pages.ts';
 
 it('the example AuthenticationConfiguration is valid', () => {
   const file = parseAuthenticationConfiguration(readPage('manifests/config/authentication.yaml'));

@@ -1,12 +1,12 @@
 // The procedures of troubleshoot.md in which stored data is at risk, each after its failure.
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
 import {
   asRoot,
   describeAsRoot,
   itRuns,
   sectionCommands,
   startWithClient,
-} from './run-procedure.js';
+} from './run-procedure.ts';
 
 const page = 'docs/guides/troubleshoot.md';
 

@@ -3,9 +3,8 @@ import { readFileSync } from 'node:fs';
 import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { blocksOf, handwrittenPages, readPage, root } from './pages.js';
-import { createProject } from './run-page.js';
+import { blocksOf, handwrittenPages, readPage, root } from './pages.ts';
+import { createProject } from './run-page.ts';
 
 const excerpts = handwrittenPages
   .flatMap(blocksOf)

@@ -1,13 +1,12 @@
 // Checks the names and values in handwritten pages against the program.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { optionalControllers } from '../../controllers/registry.js';
-import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
-import { defaultSegmentBytes } from '../../store/consensus/wal/wal.js';
-import { kinds } from '../support/objects/kinds.js';
-import { TestServer } from '../support/servers/running-server.js';
-import { allPages, handwrittenPages, readPage, readSource, root } from './pages.js';
+import { optionalControllers } from '../../controllers/registry.ts';
+import { builtInResources } from '../../apiserver/kinds/built-in-resources.ts';
+import { defaultSegmentBytes } from '../../store/consensus/wal/wal.ts';
+import { kinds } from '../support/objects/kinds.ts';
+import { TestServer } from '../support/servers/running-server.ts';
+import { allPages, handwrittenPages, readPage, readSource, root } from './pages.ts';
 
 const matches = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, match = '']) => match);

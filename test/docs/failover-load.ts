@@ -6,10 +6,10 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.js';
-import { etcdctl } from '../support/programs/etcd-process.js';
-import { configMap } from '../support/objects/objects.js';
-import { until } from '../support/until.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.ts';
+import { etcdctl } from '../support/programs/etcd-process.ts';
+import { configMap } from '../support/objects/objects.ts';
+import { until } from '../support/until.ts';
 
 const configmaps = '/api/v1/namespaces/default/configmaps';
 const requestIntervalMs = 100;

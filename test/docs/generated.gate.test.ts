@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { root } from './pages.js';
+import { root } from './pages.ts';
 
 it.each(['scripts/build-lesson-docs.mjs', 'scripts/build-reference-docs.mjs'])(
   'the pages that %s generates are up to date',

@@ -1,8 +1,7 @@
-import { describe, it } from '@jest/globals';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { describeWithPodNetwork } from '../support/programs/describe-with-pod-network.js';
-import { blocksOf, handwrittenPages, isCommandBlock } from './pages.js';
-import { pageTimeoutMs, runPage } from './run-page.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { describeWithPodNetwork } from '../support/programs/describe-with-pod-network.ts';
+import { blocksOf, handwrittenPages, isCommandBlock } from './pages.ts';
+import { pageTimeoutMs, runPage } from './run-page.ts';
 
 const commandsOf = (path: string) => blocksOf(path).filter(isCommandBlock);
 const usesEtcd = (path: string) => commandsOf(path).some(({ code }) => code.includes('etcdctl'));

@@ -1,8 +1,7 @@
 // Hangs a server's disk, and checks its probes, its clients and the manual's load balancer.
-import { it } from '@jest/globals';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { pageTimeoutMs } from './run-page.js';
-import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { pageTimeoutMs } from './run-page.ts';
+import { asRoot, describeAsRoot, runProcedure, sectionCommands } from './run-procedure.ts';
 
 const [setCluster, startMembers] = sectionCommands(
   'docs/guides/work-with-etcd.md',

@@ -2,12 +2,11 @@ import { execFile } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { optionRows } from '../../cluster/flags/library-options.js';
-import { flags } from '../../cluster/flags/server-flags.js';
-import { Kubectl } from '../support/programs/kubectl.js';
-import { blocksOf, handwrittenPages, readPage, root } from './pages.js';
-import { createProject } from './run-page.js';
+import { optionRows } from '../../cluster/flags/library-options.ts';
+import { flags } from '../../cluster/flags/server-flags.ts';
+import { Kubectl } from '../support/programs/kubectl.ts';
+import { blocksOf, handwrittenPages, readPage, root } from './pages.ts';
+import { createProject } from './run-page.ts';
 
 const programs = handwrittenPages
   .flatMap(blocksOf)

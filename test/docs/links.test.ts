@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { expect, it } from '@jest/globals';
 import {
   allPages,
   linksOf,
@@ -9,7 +8,7 @@ import {
   readSource,
   root,
   sourceDirectories,
-} from './pages.js';
+} from './pages.ts';
 
 /** Returns the anchor that GitHub generates for a heading. */
 const anchorOf = (heading: string): string =>

@@ -1,4 +1,4 @@
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
 import {
   addC,
   backupGuide,
@@ -13,7 +13,7 @@ import {
   serveC,
   startThree,
   takeSnapshot,
-} from './cluster-procedures.js';
+} from './cluster-procedures.ts';
 
 describeWithEtcd('procedures for a lost or damaged member', () => {
   itRecovers(

@@ -1,4 +1,4 @@
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
 import {
   addC,
   clusterGuide,
@@ -12,7 +12,7 @@ import {
   serveC,
   startA,
   startThree,
-} from './cluster-procedures.js';
+} from './cluster-procedures.ts';
 
 describeWithEtcd(
   'procedures that change the members',

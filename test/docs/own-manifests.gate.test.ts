@@ -1,9 +1,8 @@
 // Runs the README's `validate` commands in this repository, where its .frontdesk.yaml applies.
-import { beforeEach, expect, it } from '@jest/globals';
-import { validateManifests } from '../../checkers/index.js';
-import { putProgramsOnPath } from '../checkers/try/programs-on-path.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { root } from './pages.js';
+import { validateManifests } from '../../checkers/index.ts';
+import { putProgramsOnPath } from '../checkers/try/programs-on-path.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { root } from './pages.ts';
 
 putProgramsOnPath();
 

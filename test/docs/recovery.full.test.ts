@@ -1,14 +1,13 @@
 // The recovery procedures of troubleshoot.md and run-a-server.md, each after its failure.
 // data-recovery.gate.test.ts has those in which stored data is at risk.
-import { describe } from '@jest/globals';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
 import {
   asRoot,
   describeAsRoot,
   itRuns,
   sectionCommands,
   startWithClient,
-} from './run-procedure.js';
+} from './run-procedure.ts';
 
 const page = 'docs/guides/troubleshoot.md';
 const [deleteObjects = '', disarmEtcd = ''] = sectionCommands(page, 'The store is full');

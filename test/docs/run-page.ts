@@ -4,11 +4,10 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { expect } from '@jest/globals';
-import { freePorts } from '../support/network/free-ports.js';
-import { findProgram, Kubectl } from '../support/programs/kubectl.js';
-import { program } from '../support/program.js';
-import { blocksOf, isCommandBlock, root } from './pages.js';
+import { freePorts } from '../support/network/free-ports.ts';
+import { findProgram, Kubectl } from '../support/programs/kubectl.ts';
+import { program } from '../support/program.ts';
+import { blocksOf, isCommandBlock, root } from './pages.ts';
 
 export const pageTimeoutMs = 240_000;
 

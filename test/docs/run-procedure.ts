@@ -4,10 +4,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdir, rm } from 'node:fs/promises';
-import { expect, it } from '@jest/globals';
-import { parseBlocks, readPage, root } from './pages.js';
-import { createProject, runScript, pageTimeoutMs } from './run-page.js';
-import { describeNeeding } from '../support/needing.js';
+import { parseBlocks, readPage, root } from './pages.ts';
+import { createProject, runScript, pageTimeoutMs } from './run-page.ts';
+import { describeNeeding } from '../support/needing.ts';
 
 /**
  * Returns the `sh` blocks that a reader sees between a heading and the next one. It includes those

@@ -1,7 +1,7 @@
 // Fills the server of $KUBECONFIG with ConfigMaps; see procedure.sh.
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { ApiClient } from '../support/clients/api-client.js';
+import { ApiClient } from '../support/clients/api-client.ts';
 
 const kubeconfig = readFileSync(process.env['KUBECONFIG']!, 'utf8');
 const api = new ApiClient(/server: (\S+)/.exec(kubeconfig)![1]!, kubeconfig);

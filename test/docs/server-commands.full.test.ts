@@ -1,7 +1,7 @@
 // Runs the manual's commands that need a setting which their page does not create, such as a proxy's
 // CA or a container's paths. Each test has a network of its own, because some listen on every address.
-import { readPage } from './pages.js';
-import { describeAsRoot, itRuns, sectionCommands } from './run-procedure.js';
+import { readPage } from './pages.ts';
+import { describeAsRoot, itRuns, sectionCommands } from './run-procedure.ts';
 
 const access = 'docs/guides/control-access.md';
 const server = 'docs/guides/run-a-server.md';

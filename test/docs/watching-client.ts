@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ApiClient, type Json } from '../support/clients/api-client.js';
+import { ApiClient, type Json } from '../support/clients/api-client.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const selected = `${configMaps}?labelSelector=watched`;

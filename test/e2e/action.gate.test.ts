@@ -4,10 +4,9 @@ import { hash } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
-import { enterRepository } from '../checkers/try/repository-files.js';
-import { service } from '../support/objects/workloads.js';
+import { enterRepository } from '../checkers/try/repository-files.ts';
+import { service } from '../support/objects/workloads.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const action = load(readFileSync(`${root}/action.yml`, 'utf8'));

@@ -2,9 +2,8 @@
 // or disconnect promptly, store nothing and keep serving.
 import { once } from 'node:events';
 import { connect } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient } from '../support/clients/api-client.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import type { ApiClient } from '../support/clients/api-client.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 let server: ServerProcess;
 let api: ApiClient;

@@ -3,12 +3,11 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { createSecureContext } from 'node:tls';
-import { describe, expect, it } from '@jest/globals';
-import { onTestFinished } from '../support/cleanup.js';
-import { program } from '../support/program.js';
-import { configmaps } from '../support/servers/running-server.js';
-import { ServerProcess } from '../support/servers/server-process.js';
-import { until } from '../support/until.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { program } from '../support/program.ts';
+import { configmaps } from '../support/servers/running-server.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
+import { until } from '../support/until.ts';
 
 async function start(command) {
   const server = await ServerProcess.start([], undefined, command);

@@ -5,7 +5,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   ApiException,
   AppsV1Api,
@@ -16,7 +15,7 @@ import {
   setHeaderOptions,
   type V1ConfigMap,
 } from '@kubernetes/client-node';
-import { ServerProcess } from '../support/servers/server-process.js';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const namespace = 'default';
 

@@ -1,8 +1,7 @@
 // Tests concurrent requests for the same object, name, cluster IP or node port.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiResponse, ApiClient, Json } from '../support/clients/api-client.js';
-import { expectFailure } from '../support/clients/failure.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import type { ApiResponse, ApiClient, Json } from '../support/clients/api-client.ts';
+import { expectFailure } from '../support/clients/failure.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const flags = [
   '--in-memory',

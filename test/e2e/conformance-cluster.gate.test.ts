@@ -1,8 +1,7 @@
 // Tests the bootstrap objects of a new cluster, and RuntimeClass admission.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient, Json } from '../support/clients/api-client.js';
-import { expectFailure } from '../support/clients/failure.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import type { ApiClient, Json } from '../support/clients/api-client.ts';
+import { expectFailure } from '../support/clients/failure.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const pods = '/api/v1/namespaces/default/pods';
 const classes = '/apis/node.k8s.io/v1/runtimeclasses';

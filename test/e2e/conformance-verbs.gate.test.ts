@@ -1,10 +1,9 @@
 // Runs the API operations of the Kubernetes conformance tests on every kind: create, get, list,
 // watch, patch, update, conflict, Table, status, apply, delete and deletecollection.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient, Json } from '../support/clients/api-client.js';
-import { expectFailure } from '../support/clients/failure.js';
-import { everyKind, type KindCase } from '../support/objects/every-kind.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import type { ApiClient, Json } from '../support/clients/api-client.ts';
+import { expectFailure } from '../support/clients/failure.ts';
+import { everyKind, type KindCase } from '../support/objects/every-kind.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const namespace = 'verbs';
 const labelQuery = 'labelSelector=set%3Dverbs';

@@ -1,10 +1,9 @@
 // Sends 10,000 mutated manifests and patches. No response may be a server error, and every stored
 // object must be valid.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiResponse, ApiClient, Json } from '../support/clients/api-client.js';
-import { ManifestFuzzer } from '../support/objects/manifest-fuzzer.js';
-import { manifests, type Manifest } from '../support/objects/manifests.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import type { ApiResponse, ApiClient, Json } from '../support/clients/api-client.ts';
+import { ManifestFuzzer } from '../support/objects/manifest-fuzzer.ts';
+import { manifests, type Manifest } from '../support/objects/manifests.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const seed = Number(process.env['SEED'] ?? '20260');
 const requests = 10_000;

@@ -4,9 +4,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { ApiClient, Json } from '../support/clients/api-client.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import type { ApiClient, Json } from '../support/clients/api-client.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const kills = 4;
 const writers = 12;

@@ -1,7 +1,6 @@
 // Tests the etcd3 npm client against frontdesk's store.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Etcd3 } from 'etcd3';
-import { EtcdProcess, frontdeskEtcd } from '../support/programs/etcd-process.js';
+import { EtcdProcess, frontdeskEtcd } from '../support/programs/etcd-process.ts';
 
 describe('the etcd3 client', () => {
   let server: EtcdProcess;

@@ -4,15 +4,14 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, expect, it } from '@jest/globals';
-import { connectEtcd, StoreError } from '../../store/index.js';
-import { codeOf, deleteOp, put, range, write } from '../contracts/operations.js';
-import { runEtcd } from '../store/etcd-server/running-etcd.js';
-import { ApiClient } from '../support/clients/api-client.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { EtcdProcess, etcdctl, frontdeskEtcd } from '../support/programs/etcd-process.js';
-import { makeEtcdTls } from '../support/certificates/etcd-tls.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import { connectEtcd, StoreError } from '../../store/index.ts';
+import { codeOf, deleteOp, put, range, write } from '../contracts/operations.ts';
+import { runEtcd } from '../store/etcd-server/running-etcd.ts';
+import { ApiClient } from '../support/clients/api-client.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, etcdctl, frontdeskEtcd } from '../support/programs/etcd-process.ts';
+import { makeEtcdTls } from '../support/certificates/etcd-tls.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {

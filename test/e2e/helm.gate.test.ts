@@ -4,9 +4,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { findProgram } from '../support/programs/kubectl.js';
-import { KubectlFixture } from './kubectl-fixture.js';
+import { findProgram } from '../support/programs/kubectl.ts';
+import { KubectlFixture } from './kubectl-fixture.ts';
 
 let fixture: KubectlFixture;
 let dir: string;

@@ -1,7 +1,6 @@
 // `kubectl apply` and `kubectl diff`: three-way merges, pruning, server-side apply and validation.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { configMap, documents, pod, service, web } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

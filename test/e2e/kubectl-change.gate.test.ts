@@ -1,8 +1,7 @@
 // Tests the kubectl commands that modify objects: edit, patch, replace, label, annotate, scale,
 // set, rollout and expose.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { configMap, documents, pod, service, web } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -1,8 +1,7 @@
 // Tests kubectl with administrative kinds: CSRs, roles, PriorityClasses, ResourceQuotas and
 // LimitRanges.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { documents } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { documents } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -1,7 +1,6 @@
 // Tests every `kubectl create` generator, `kubectl run`, and the errors for invalid objects.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { configMap, documents, pod } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { configMap, documents, pod } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -1,6 +1,5 @@
 // Tests kubectl with custom resources, where its requests depend on the OpenAPI documents.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
 
 const crd = `
 apiVersion: apiextensions.k8s.io/v1

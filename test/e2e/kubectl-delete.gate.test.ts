@@ -1,7 +1,6 @@
 // `kubectl delete` and `kubectl wait`: finalizers, owners and their dependents, and whole namespaces.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture, type Shell } from './kubectl-fixture.js';
-import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
+import { KubectlFixture, type Shell } from './kubectl-fixture.ts';
+import { configMap, documents, pod, service, web } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -1,8 +1,7 @@
 // Tests kubectl's discovery, explain, auth and raw requests.
 import { readdir } from 'node:fs/promises';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { pod } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { pod } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -5,9 +5,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
-import { Kubectl, type Output, type RunOptions } from '../support/programs/kubectl.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
+import { Kubectl, type Output, type RunOptions } from '../support/programs/kubectl.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 export type Command<T> = (text: TemplateStringsArray, ...values: readonly string[]) => Promise<T>;
 

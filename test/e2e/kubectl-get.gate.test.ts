@@ -1,8 +1,7 @@
 // Tests the output formats, selectors, pagination and watches of `kubectl get`, and `kubectl
 // events`.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture, type Shell } from './kubectl-fixture.js';
-import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
+import { KubectlFixture, type Shell } from './kubectl-fixture.ts';
+import { configMap, documents, pod, service, web } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 let shell: Shell;

@@ -1,10 +1,9 @@
 // Tests historical reads with `frontdesk at`, `log` and `blame`, using kubectl.
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { runCommand } from '../support/servers/server-process.js';
-import type { Output } from '../support/programs/kubectl.js';
-import { KubectlFixture, type Shell } from './kubectl-fixture.js';
+import { runCommand } from '../support/servers/server-process.ts';
+import type { Output } from '../support/programs/kubectl.ts';
+import { KubectlFixture, type Shell } from './kubectl-fixture.ts';
 
 const crd = `
 apiVersion: apiextensions.k8s.io/v1

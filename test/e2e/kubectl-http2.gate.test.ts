@@ -1,8 +1,7 @@
 // Tests kubectl over HTTP/2, which Go clients prefer when the server offers it.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { dirname } from 'node:path';
-import { Kubectl } from '../support/programs/kubectl.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import { Kubectl } from '../support/programs/kubectl.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 let running: ServerProcess;
 let kubectl: Kubectl;

@@ -1,7 +1,6 @@
 // Runs a typical workflow with the locally installed kubectl, which is often an older version.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { configMap, documents, pod, service, web } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -1,8 +1,7 @@
 // Tests Nodes and Pods without a kubelet: taints, drain, binding, ephemeral containers, and the
 // subresources that proxy to a kubelet.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { documents, pod } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { documents, pod } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -1,6 +1,5 @@
 // Tests how ResourceQuotas are enforced and displayed with kubectl.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

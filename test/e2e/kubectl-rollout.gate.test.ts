@@ -1,8 +1,7 @@
 import { dirname } from 'node:path';
-import { expect, test } from '@jest/globals';
-import { Kubectl } from '../support/programs/kubectl.js';
-import { simulatedCluster } from '../support/servers/reconcile.js';
-import { daemonSet, deployment, podTemplate, statefulSet } from '../support/objects/workloads.js';
+import { Kubectl } from '../support/programs/kubectl.ts';
+import { simulatedCluster } from '../support/servers/reconcile.ts';
+import { daemonSet, deployment, podTemplate, statefulSet } from '../support/objects/workloads.ts';
 
 const cluster = simulatedCluster();
 

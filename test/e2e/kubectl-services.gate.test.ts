@@ -1,7 +1,6 @@
 // Tests Services with kubectl: cluster IPs, node ports, type changes and immutable fields.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlFixture } from './kubectl-fixture.js';
-import { documents, service } from './kubectl-manifests.js';
+import { KubectlFixture } from './kubectl-fixture.ts';
+import { documents, service } from './kubectl-manifests.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

@@ -1,11 +1,10 @@
 // The endpoints of the `kubernetes` Service, while real server processes freeze, resume and stop.
-import { expect, it } from '@jest/globals';
-import { findLeader, startSimulatedMembers } from '../chaos/paused-controllers.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { EtcdProcess } from '../support/programs/etcd-process.js';
-import { ServerProcess } from '../support/servers/server-process.js';
-import { until } from '../support/until.js';
+import { findLeader, startSimulatedMembers } from '../chaos/paused-controllers.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { EtcdProcess } from '../support/programs/etcd-process.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
+import { until } from '../support/until.ts';
 
 const slicesPath =
   '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name=kubernetes';

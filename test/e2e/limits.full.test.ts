@@ -1,7 +1,6 @@
 // Tests the server's self-protection: slow watcher termination, the connection limit and prompt
 // shutdown.
-import { afterEach, describe, expect, it } from '@jest/globals';
-import { runCommand, ServerProcess } from '../support/servers/server-process.js';
+import { runCommand, ServerProcess } from '../support/servers/server-process.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 

@@ -2,9 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { allPages, linksOf, readPage, root } from '../docs/pages.js';
-import { onTestFinished } from '../support/cleanup.js';
+import { allPages, linksOf, readPage, root } from '../docs/pages.ts';
+import { onTestFinished } from '../support/cleanup.ts';
 
 /** Asks npm which of these files it packs. They are empty, which is much faster than the real ones. */
 function selectPacked(paths: string[]): string[] {

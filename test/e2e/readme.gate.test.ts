@@ -1,8 +1,7 @@
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { root } from '../docs/pages.js';
-import { pageTimeoutMs, runPage } from '../docs/run-page.js';
-import { KubectlFixture } from './kubectl-fixture.js';
+import { root } from '../docs/pages.ts';
+import { pageTimeoutMs, runPage } from '../docs/run-page.ts';
+import { KubectlFixture } from './kubectl-fixture.ts';
 
 it('the README works as written', () => runPage('README.md'), pageTimeoutMs);
 

@@ -4,12 +4,11 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { parseStoredObject, formatStoredValue } from '../../console/stored-value.js';
-import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
-import { realCluster } from '../support/stores/etcd-snapshot.js';
-import { clientOf, openBackupProcess } from '../support/servers/opened-backup.js';
-import { runCommand, ServerProcess } from '../support/servers/server-process.js';
+import { parseStoredObject, formatStoredValue } from '../../console/stored-value.ts';
+import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.ts';
+import { realCluster } from '../support/stores/etcd-snapshot.ts';
+import { clientOf, openBackupProcess } from '../support/servers/opened-backup.ts';
+import { runCommand, ServerProcess } from '../support/servers/server-process.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-restored-'));
 const lists = realCluster.lists();

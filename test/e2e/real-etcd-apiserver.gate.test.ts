@@ -1,13 +1,12 @@
 // Tests API servers on a real etcd (--etcd-servers): outages and recovery, several servers on one
 // etcd, the storage flags, and access with etcdctl.
-import { afterEach, expect, it } from '@jest/globals';
 import { rm } from 'node:fs/promises';
-import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { EtcdProcess, etcdctl } from '../support/programs/etcd-process.js';
-import { makeEtcdTls } from '../support/certificates/etcd-tls.js';
-import { configMap } from '../support/objects/objects.js';
-import { runCommand, ServerProcess } from '../support/servers/server-process.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, etcdctl } from '../support/programs/etcd-process.ts';
+import { makeEtcdTls } from '../support/certificates/etcd-tls.ts';
+import { configMap } from '../support/objects/objects.ts';
+import { runCommand, ServerProcess } from '../support/servers/server-process.ts';
 
 const configmaps = '/api/v1/namespaces/default/configmaps';
 const services = '/api/v1/namespaces/default/services';

@@ -1,7 +1,6 @@
 // Reruns a representative subset of the kubectl suites on a real etcd. Set
 // FRONTDESK_TEST_ENGINE=etcd to run any other suite that way.
-import { it } from '@jest/globals';
-import { describeWithEtcd, missingEtcdPrograms } from '../support/programs/describe-with-etcd.js';
+import { describeWithEtcd, missingEtcdPrograms } from '../support/programs/describe-with-etcd.ts';
 
 if (missingEtcdPrograms().length > 0) {
   describeWithEtcd('kubectl with a real etcd', () => {
@@ -11,6 +10,6 @@ if (missingEtcdPrograms().length > 0) {
   process.env['FRONTDESK_TEST_ENGINE'] = 'etcd';
   // Importing the suites registers their tests under this file. The query makes it a separate
   // module, because a worker evaluates a module once and may also run the suite by itself.
-  await import('./kubectl-services.gate.test.js?etcd');
-  await import('./kubectl-delete.gate.test.js?etcd');
+  await import('./kubectl-services.gate.test.ts?etcd');
+  await import('./kubectl-delete.gate.test.ts?etcd');
 }

@@ -1,20 +1,19 @@
 // Tests the etcd client while real etcd members are killed, paused, restarted or lose quorum. No
 // acknowledged write may be lost, no event lost or duplicated, and requests must fail in time
 // during an outage.
-import { afterEach, expect, it } from '@jest/globals';
 import { rm } from 'node:fs/promises';
 import {
   connectEtcd,
   StoreError,
   type EtcdClientOptions,
   type KeyValueStore,
-} from '../../store/index.js';
-import { all, bytes, codeOf, collect, put, range, text } from '../contracts/operations.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { EtcdProcess, etcdctl, startEtcdCluster } from '../support/programs/etcd-process.js';
-import { makeEtcdTls } from '../support/certificates/etcd-tls.js';
-import { FaultyPort } from '../support/network/faulty-port.js';
-import { until } from '../support/until.js';
+} from '../../store/index.ts';
+import { all, bytes, codeOf, collect, put, range, text } from '../contracts/operations.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, etcdctl, startEtcdCluster } from '../support/programs/etcd-process.ts';
+import { makeEtcdTls } from '../support/certificates/etcd-tls.ts';
+import { FaultyPort } from '../support/network/faulty-port.ts';
+import { until } from '../support/until.ts';
 
 describeWithEtcd('the etcd client with a real etcd', () => {
   const cleanups: (() => Promise<unknown>)[] = [];

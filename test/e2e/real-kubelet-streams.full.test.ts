@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { runIsolated, whyNoRealKubelet } from '../support/programs/real-kubelet.js';
+import { runIsolated, whyNoRealKubelet } from '../support/programs/real-kubelet.ts';
 
 const obstacle = whyNoRealKubelet();
 /** An interpreter with the package `kubernetes`, which every user can run. */

@@ -5,14 +5,14 @@ import { execFile, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { startCluster } from '../../cluster/index.js';
+import { startCluster } from '../../cluster/index.ts';
 import {
   busyboxImage,
   realNode,
   realPodFields,
   startRealKubelet,
-} from '../support/programs/real-kubelet.js';
-import { until } from '../support/until.js';
+} from '../support/programs/real-kubelet.ts';
+import { until } from '../support/until.ts';
 
 const [python] = process.argv.slice(2);
 process.chdir('/run/tmp');

@@ -5,12 +5,11 @@ import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.js';
-import { describeWithEtcd } from '../support/programs/describe-with-etcd.js';
-import { etcdctl } from '../support/programs/etcd-process.js';
-import { freePorts } from '../support/network/free-ports.js';
-import { ServerProcess } from '../support/servers/server-process.js';
+import { ApiClient, type ApiResponse, type Json } from '../support/clients/api-client.ts';
+import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
+import { etcdctl } from '../support/programs/etcd-process.ts';
+import { freePorts } from '../support/network/free-ports.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
 
 const names = ['m1', 'm2', 'm3'] as const;
 type Name = (typeof names)[number];

@@ -1,15 +1,14 @@
 // Kills or pauses the leader during a rollout. The next leader must continue from the stored
 // objects, and only the Pods that are missing may be created.
-import { expect, test } from '@jest/globals';
 import {
   completions,
   countPodsAfterPause,
   findLeader,
   poll,
   startSimulatedMembers,
-} from '../chaos/paused-controllers.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { deployment, job, statefulSet } from '../support/objects/workloads.js';
+} from '../chaos/paused-controllers.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { deployment, job, statefulSet } from '../support/objects/workloads.ts';
 
 const apps = '/apis/apps/v1/namespaces/default';
 const jobs = '/apis/batch/v1/namespaces/default/jobs';

@@ -2,10 +2,9 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { onTestFinished } from '../support/cleanup.js';
-import { runCommand, ServerProcess } from '../support/servers/server-process.js';
-import { KubectlFixture } from './kubectl-fixture.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { runCommand, ServerProcess } from '../support/servers/server-process.ts';
+import { KubectlFixture } from './kubectl-fixture.ts';
 
 let fixture: KubectlFixture;
 beforeAll(async () => {

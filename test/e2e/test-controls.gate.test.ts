@@ -1,10 +1,9 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { onTestFinished } from '../support/cleanup.js';
-import { objects, widgets } from '../support/servers/cluster-in-process.js';
-import { runCommand, ServerProcess } from '../support/servers/server-process.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { objects, widgets } from '../support/servers/cluster-in-process.ts';
+import { runCommand, ServerProcess } from '../support/servers/server-process.ts';
 
 async function saved(name: string, text: string): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-'));

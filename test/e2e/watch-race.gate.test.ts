@@ -1,11 +1,10 @@
 // Tests list and watch during concurrent writes. A list plus a watch from its resourceVersion must
 // contain every change once and in order. Paginated and Exact lists at that version must return the
 // same snapshot.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient, Json } from '../support/clients/api-client.js';
-import { ManifestFuzzer } from '../support/objects/manifest-fuzzer.js';
-import { ServerProcess } from '../support/servers/server-process.js';
-import type { ReceivedEvent, WatchStream } from '../support/clients/watch-stream.js';
+import type { ApiClient, Json } from '../support/clients/api-client.ts';
+import { ManifestFuzzer } from '../support/objects/manifest-fuzzer.ts';
+import { ServerProcess } from '../support/servers/server-process.ts';
+import type { ReceivedEvent, WatchStream } from '../support/clients/watch-stream.ts';
 
 const writers = 6;
 const writesEach = 120;

@@ -3,11 +3,10 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { deployment } from '../cli/lsp/manifests.js';
-import { root } from '../docs/pages.js';
-import { useFiles } from '../support/use-files.js';
-import { describeWithEditor } from './describe-with-editor.js';
+import { deployment } from '../cli/lsp/manifests.ts';
+import { root } from '../docs/pages.ts';
+import { useFiles } from '../support/use-files.ts';
+import { describeWithEditor } from './describe-with-editor.ts';
 
 describeWithEditor('nvim', () => {
   it('shows an error after emoji in a CRLF file, and applies its fix', async () => {

@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
-import { Channel, iterate, type Sink } from '../../playground/cluster/channel.js';
-import { StoreError } from '../../store/errors.js';
+import { Channel, iterate, type Sink } from '../../playground/cluster/channel.ts';
+import { StoreError } from '../../store/errors.ts';
 
 /** Returns the calling side of a channel to these functions. */
 function connect(functions: object) {

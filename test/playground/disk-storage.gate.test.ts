@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { applyChange, emptyDisk, type DiskImage } from '../../playground/cluster/disk-image.js';
-import { diskStorage } from '../../playground/cluster/disk-storage.js';
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import type { Backend } from '../../store/backend/backend.js';
+import { applyChange, emptyDisk, type DiskImage } from '../../playground/cluster/disk-image.ts';
+import { diskStorage } from '../../playground/cluster/disk-storage.ts';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import type { Backend } from '../../store/backend/backend.ts';
 
 /** Opens the disk as a member does that has just started. */
 const openDisk = (disk: DiskImage) =>

@@ -1,12 +1,11 @@
-import { describe, expect, it } from '@jest/globals';
-import { applyChange, emptyDisk } from '../../playground/cluster/disk-image.js';
-import { diskStorage } from '../../playground/cluster/disk-storage.js';
-import { PeerTransport } from '../../playground/cluster/peer-transport.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { encodeUtf8 } from '../../runtime/text/utf8.js';
-import { openMember, StoreError } from '../../store/index.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { until } from '../support/until.js';
+import { applyChange, emptyDisk } from '../../playground/cluster/disk-image.ts';
+import { diskStorage } from '../../playground/cluster/disk-storage.ts';
+import { PeerTransport } from '../../playground/cluster/peer-transport.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { encodeUtf8 } from '../../runtime/text/utf8.ts';
+import { openMember, StoreError } from '../../store/index.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { until } from '../support/until.ts';
 
 const urls = [1, 2, 3].map((n) => `http://127.0.0.1:${n}`);
 

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { suspendableClock } from '../../playground/cluster/suspendable-clock.js';
-import { SteppedClock } from '../support/clocks/stepped-clock.js';
+import { suspendableClock } from '../../playground/cluster/suspendable-clock.ts';
+import { SteppedClock } from '../support/clocks/stepped-clock.ts';
 
 it('a suspension stops the timers and the monotonic time, but not Unix time', () => {
   const base = new SteppedClock();

@@ -19,8 +19,8 @@ import {
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { lastRelease } from './releases.js';
-import { upgradeSteps } from './upgrade-steps.js';
+import { lastRelease } from './releases.ts';
+import { upgradeSteps } from './upgrade-steps.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const importFile = (directory, path) => import(pathToFileURL(join(directory, path)).href);

@@ -1,18 +1,17 @@
 import { renameSync } from 'node:fs';
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { commit, enterRepository, writeFiles } from '../checkers/try/cases/test-repository.js';
+import { commit, enterRepository, writeFiles } from '../checkers/try/cases/test-repository.ts';
 
 const script = new URL('../../../scripts/affected-tests.mjs', import.meta.url);
 const { findAffectedTests } = await import(script.href);
 
 const files = {
   'store/wal.ts': 'export const sync = 1;',
-  'store/index.ts': "export {\n  sync,\n} from './wal.js';",
-  'cli/main.ts': "await import('../store/index.js');",
-  'test/cli/main.test.ts': "const program = new URL('../../cli/main.js', import.meta.url);",
+  'store/index.ts': "export {\n  sync,\n} from './wal.ts';",
+  'cli/main.ts': "await import('../store/index.ts');",
+  'test/cli/main.test.ts': "const program = new URL('../../cli/main.ts', import.meta.url);",
   'test/docs/links.test.ts': '',
-  'test/store/types.test.ts': "import type { Wal } from '../../store/wal.js';",
-  'test/store/wal.test.ts': "import { sync } from '../../store/wal.js';",
+  'test/store/types.test.ts': "import type { Wal } from '../../store/wal.ts';",
+  'test/store/wal.test.ts': "import { sync } from '../../store/wal.ts';",
 };
 const usersOfWal = { nearby: ['test/store/wal.test.ts'], others: ['test/cli/main.test.ts'] };
 const affectedSince = (ref) => findAffectedTests(process.cwd(), ref);

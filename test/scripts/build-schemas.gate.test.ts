@@ -3,9 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it } from '@jest/globals';
-import { root } from '../docs/pages.js';
-import { onTestFinished } from '../support/cleanup.js';
+import { root } from '../docs/pages.ts';
+import { onTestFinished } from '../support/cleanup.ts';
 
 const widget = 'io.k8s.api.toys.v1.Widget';
 const link = 'io.k8s.api.toys.v1.Link';

@@ -4,9 +4,8 @@ import { once } from 'node:events';
 import { copyFile, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../support/cleanup.js';
-import { until } from '../support/until.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { until } from '../support/until.ts';
 
 const repository = new URL('../../../', import.meta.url);
 const { sourceDirectories } = await import(new URL('scripts/project.mjs', repository).href);

@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
-import { predictCommand } from '../../simulation/behaviors/command.js';
+import { predictCommand } from '../../simulation/behaviors/command.ts';
 import {
   parseBehaviorAnnotation,
   parseBehaviorFile,
   parseRules,
-} from '../../simulation/behaviors/parse.js';
+} from '../../simulation/behaviors/parse.ts';
 
 const sh = (script) => ['/bin/sh', '-c', script];
 

@@ -1,10 +1,9 @@
 // The simulation must leave alone what it did not create.
-import { describe, expect, it } from '@jest/globals';
-import { createSurplusNodeRemover } from '../../simulation/node-heartbeat.js';
-import { buildNode } from '../../simulation/nodes.js';
-import { start } from '../support/servers/cluster-in-process.js';
-import { pod, reconcile, simulatedCluster, timeAt } from '../support/servers/reconcile.js';
-import { claim, summarize, volume } from '../support/objects/workloads.js';
+import { createSurplusNodeRemover } from '../../simulation/node-heartbeat.ts';
+import { buildNode } from '../../simulation/nodes.ts';
+import { start } from '../support/servers/cluster-in-process.ts';
+import { pod, reconcile, simulatedCluster, timeAt } from '../support/servers/reconcile.ts';
+import { claim, summarize, volume } from '../support/objects/workloads.ts';
 
 const storageClass = (name, metadata = {}) => ({
   apiVersion: 'storage.k8s.io/v1',

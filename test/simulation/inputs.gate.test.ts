@@ -1,9 +1,8 @@
 // Creates the manifests in inputs/, and expects what kube-controller-manager and kube-scheduler do.
 import { readFileSync } from 'node:fs';
-import { expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
-import { eventsOf, simulatedCluster } from '../support/servers/reconcile.js';
-import { podTemplate } from '../support/objects/workloads.js';
+import { eventsOf, simulatedCluster } from '../support/servers/reconcile.ts';
+import { podTemplate } from '../support/objects/workloads.ts';
 
 const cluster = simulatedCluster();
 const inputs = new URL('../../../test/simulation/inputs/', import.meta.url);

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { parseRules } from '../../simulation/behaviors/parse.js';
-import { createKubelet } from '../../simulation/kubelet/kubelet.js';
-import { podUsage } from '../../simulation/kubelet/usage.js';
-import { buildNode } from '../../simulation/nodes.js';
-import { observed, pod, reconcile, timeAt } from '../support/servers/reconcile.js';
+import { parseRules } from '../../simulation/behaviors/parse.ts';
+import { createKubelet } from '../../simulation/kubelet/kubelet.ts';
+import { podUsage } from '../../simulation/kubelet/usage.ts';
+import { buildNode } from '../../simulation/nodes.ts';
+import { observed, pod, reconcile, timeAt } from '../support/servers/reconcile.ts';
 
 const app = (fields = {}) => ({ name: 'app', image: 'nginx:1.27', resources: {}, ...fields });
 const init = (name, fields = {}) => app({ name, ...fields });

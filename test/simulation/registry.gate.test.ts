@@ -1,6 +1,5 @@
 // Runs the controllers for Jobs, addresses, volumes, eviction and metrics together in a cluster.
-import { expect, test } from '@jest/globals';
-import { pod, simulatedCluster } from '../support/servers/reconcile.js';
+import { pod, simulatedCluster } from '../support/servers/reconcile.ts';
 import {
   autoscaler,
   claim,
@@ -11,7 +10,7 @@ import {
   podTemplate,
   service,
   volume,
-} from '../support/objects/workloads.js';
+} from '../support/objects/workloads.ts';
 
 const cluster = simulatedCluster();
 const node = (name) => ({ apiVersion: 'v1', kind: 'Node', metadata: { name } });

@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { buildNode } from '../../simulation/nodes.js';
-import { createScheduler } from '../../simulation/scheduler/scheduler.js';
-import { contextOf, pod, timeAt } from '../support/servers/reconcile.js';
+import { buildNode } from '../../simulation/nodes.ts';
+import { createScheduler } from '../../simulation/scheduler/scheduler.ts';
+import { contextOf, pod, timeAt } from '../support/servers/reconcile.ts';
 
 const hostname = 'kubernetes.io/hostname';
 const zone = 'topology.kubernetes.io/zone';

@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
 import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
-import { podBehaviorAdmission } from '../../simulation/behaviors/admission.js';
-import { credentialsOf, start } from '../support/servers/cluster-in-process.js';
-import { eventsOf, pod, simulatedCluster } from '../support/servers/reconcile.js';
-import { systemClock } from '../../runtime/time/clock.js';
-import { ApiClient } from '../support/clients/api-client.js';
+import { podBehaviorAdmission } from '../../simulation/behaviors/admission.ts';
+import { credentialsOf, start } from '../support/servers/cluster-in-process.ts';
+import { eventsOf, pod, simulatedCluster } from '../support/servers/reconcile.ts';
+import { systemClock } from '../../runtime/time/clock.ts';
+import { ApiClient } from '../support/clients/api-client.ts';
 
 const nodes = { apiVersion: 'v1', kind: 'Node' };
 const isReady = ({ status }) =>

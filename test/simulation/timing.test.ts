@@ -1,9 +1,8 @@
 // Runs the manifests in inputs/ in a cluster whose clock moves only through advanceTime.
-import { describe, expect, it } from '@jest/globals';
 import { fileURLToPath } from 'node:url';
-import { isPodReady } from '../../apiserver/kinds/objects.js';
-import { start } from '../support/servers/cluster-in-process.js';
-import { frozenClock } from '../support/clocks/frozen-clock.js';
+import { isPodReady } from '../../apiserver/kinds/objects.ts';
+import { start } from '../support/servers/cluster-in-process.ts';
+import { frozenClock } from '../support/clocks/frozen-clock.ts';
 
 async function startWith(file, options = {}) {
   const url = `../../../test/simulation/inputs/${file}.yaml`;

@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { conditions, runLastingCondition } from './lasting-conditions.js';
+import { conditions, runLastingCondition } from './lasting-conditions.ts';
 
 it.each(conditions)('a cluster keeps serving while $name', async (condition) => {
   for (let seed = 2; seed <= 4; seed++)

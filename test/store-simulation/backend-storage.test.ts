@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { SimulatedBackendStorage } from './backend-storage.js';
-import { Process } from './process.js';
-import { World } from './world.js';
+import { SimulatedBackendStorage } from './backend-storage.ts';
+import { Process } from './process.ts';
+import { World } from './world.ts';
 
 it.each(['stage', 'discard', 'adopt'] as const)(
   '%s() removes a sealed snapshot only if its process is alive',

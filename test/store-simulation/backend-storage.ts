@@ -1,11 +1,11 @@
 // Simulated storage for a member's backends. Switching the active backend takes time and is atomic:
 // a crash in the middle leaves it either done or not done.
-import type { BackendStorage } from '../../store/consensus/backend-storage.js';
-import type { Backend } from '../../store/backend/backend.js';
-import { BackendDamagedError } from '../../store/recovery-advice.js';
-import type { Process } from './process.js';
-import type { Random } from './random.js';
-import { SimulatedBackend } from './backend.js';
+import type { BackendStorage } from '../../store/consensus/backend-storage.ts';
+import type { Backend } from '../../store/backend/backend.ts';
+import { BackendDamagedError } from '../../store/recovery-advice.ts';
+import type { Process } from './process.ts';
+import type { Random } from './random.ts';
+import { SimulatedBackend } from './backend.ts';
 
 interface FinalizedBackend {
   readonly index: number;

@@ -5,17 +5,17 @@ import {
   keyToString,
   sortedMap,
   type SortedMap,
-} from '../../store/backend/sorted-map.js';
+} from '../../store/backend/sorted-map.ts';
 import {
   createMapView,
   type BucketName,
   type BucketEntry,
   type Backend,
   type BackendWrite,
-} from '../../store/backend/backend.js';
-import { BackendDamagedError } from '../../store/recovery-advice.js';
-import type { Process } from './process.js';
-import type { Random } from './random.js';
+} from '../../store/backend/backend.ts';
+import { BackendDamagedError } from '../../store/recovery-advice.ts';
+import type { Process } from './process.ts';
+import type { Random } from './random.ts';
 
 export class SimulatedBackend {
   readonly #random: Random;

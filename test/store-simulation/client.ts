@@ -1,15 +1,15 @@
 // A simulated client that sends one request at a time, to any member, with a deadline. Responses
 // are recorded in the history; a request without one may or may not have taken effect. Responses
 // that need no linearizability search are checked immediately.
-import type { RangeResult, TxnResult } from '../../store/kv.js';
-import type { KvResponse, KvRequest } from './checkers/kv-history.js';
-import type { LeaseSafety } from './checkers/leases.js';
-import type { Reference } from './checkers/reference.js';
-import type { History } from './history.js';
-import type { ClientStore } from './node.js';
-import type { Random } from './random.js';
-import { Workload, type ObservedState, type ClientAction } from './workload.js';
-import { asError, type World } from './world.js';
+import type { RangeResult, TxnResult } from '../../store/kv.ts';
+import type { KvResponse, KvRequest } from './checkers/kv-history.ts';
+import type { LeaseSafety } from './checkers/leases.ts';
+import type { Reference } from './checkers/reference.ts';
+import type { History } from './history.ts';
+import type { ClientStore } from './node.ts';
+import type { Random } from './random.ts';
+import { Workload, type ObservedState, type ClientAction } from './workload.ts';
+import { asError, type World } from './world.ts';
 
 /** How clients reach members. */
 export interface MemberAccess {

@@ -1,15 +1,15 @@
 // The machines of a simulation run, and access to them for clients, watchers and fault injection.
-import type { ConfChange, MemberId, Membership } from '../../store/consensus/raft/message.js';
-import type { ReplicaOptions, ReplicaStart } from '../../store/consensus/replica-deps.js';
-import type { MemberAccess } from './client.js';
-import { Machine, type MachineOptions } from './machine.js';
-import { initialMemberWrites } from './members.js';
-import { Network } from './network.js';
-import type { Replica } from '../../store/consensus/replica.js';
-import type { ClientStore, SimulatedNode } from './node.js';
-import type { Random } from './random.js';
-import type { WatchAccess, WatchTarget } from './watch-client.js';
-import { asError, type World } from './world.js';
+import type { ConfChange, MemberId, Membership } from '../../store/consensus/raft/message.ts';
+import type { ReplicaOptions, ReplicaStart } from '../../store/consensus/replica-deps.ts';
+import type { MemberAccess } from './client.ts';
+import { Machine, type MachineOptions } from './machine.ts';
+import { initialMemberWrites } from './members.ts';
+import { Network } from './network.ts';
+import type { Replica } from '../../store/consensus/replica.ts';
+import type { ClientStore, SimulatedNode } from './node.ts';
+import type { Random } from './random.ts';
+import type { WatchAccess, WatchTarget } from './watch-client.ts';
+import { asError, type World } from './world.ts';
 
 export interface ClusterOptions {
   readonly initialMembers: number;

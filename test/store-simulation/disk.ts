@@ -1,9 +1,9 @@
 // A simulated disk for the WAL. Writes go to the page cache, which survives a process crash; a
 // power loss keeps an arbitrary subset of the dirty sectors and a prefix of the unsynced directory
 // changes. A power loss, a full disk or an fsync failure can be injected at any operation.
-import type { WalDisk, WalFile } from '../../store/consensus/wal/disk.js';
-import type { Process } from './process.js';
-import type { Random } from './random.js';
+import type { WalDisk, WalFile } from '../../store/consensus/wal/disk.ts';
+import type { Process } from './process.ts';
+import type { Random } from './random.ts';
 
 const sectorBytes = 512;
 /** Space is allocated by page, so a write that runs out of space stores whole pages or nothing. */

@@ -1,7 +1,6 @@
 // A member loses its disk, and forms a quorum with one that never saw it run. Both sides can then
 // have different entries with the same index and term, so Raft cannot tell them apart.
-import { expect, it } from '@jest/globals';
-import { createCluster } from './started-cluster.js';
+import { createCluster } from './started-cluster.ts';
 
 // After 30 writes, the other side has compacted its log and would send a snapshot.
 it.each([0, 5, 30])(

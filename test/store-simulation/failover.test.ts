@@ -1,8 +1,7 @@
 // Tests leader election, and writes that are in flight when the leader is lost.
-import { describe, expect, it } from '@jest/globals';
-import type { TxnResult } from '../../store/kv.js';
-import { Cluster } from './cluster.js';
-import { World } from './world.js';
+import type { TxnResult } from '../../store/kv.ts';
+import { Cluster } from './cluster.ts';
+import { World } from './world.ts';
 
 const put = { type: 'put', key: Buffer.from('a'), value: Buffer.from('1') } as const;
 const txn = { compare: [], success: [put], failure: [] };

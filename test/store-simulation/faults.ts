@@ -1,13 +1,13 @@
 // Injects and heals faults at random times. Each run draws a subset of fault kinds and a frequency,
 // because a few kinds at a time find more bugs than all kinds at once.
-import type { MemberId } from '../../store/consensus/raft/message.js';
-import { isCompleteHistoryId } from '../../store/state/history-id.js';
-import type { Cluster } from './cluster.js';
-import type { Machine } from './machine.js';
-import { changeOf } from './members.js';
-import { lagOf } from './node.js';
-import type { Random } from './random.js';
-import { asError, type World } from './world.js';
+import type { MemberId } from '../../store/consensus/raft/message.ts';
+import { isCompleteHistoryId } from '../../store/state/history-id.ts';
+import type { Cluster } from './cluster.ts';
+import type { Machine } from './machine.ts';
+import { changeOf } from './members.ts';
+import { lagOf } from './node.ts';
+import type { Random } from './random.ts';
+import { asError, type World } from './world.ts';
 
 const minVoters = 2;
 const maxVoters = 5;

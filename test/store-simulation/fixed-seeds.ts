@@ -1,6 +1,5 @@
 // Short simulation runs with fixed seeds.
-import { expect } from '@jest/globals';
-import { runSimulation, shortRun } from './run.js';
+import { runSimulation, shortRun } from './run.ts';
 
 export const runsPerTest = 10;
 

@@ -1,6 +1,5 @@
 // The transfer of leadership before a graceful stop.
-import { expect, it, jest } from '@jest/globals';
-import { startedCluster } from './started-cluster.js';
+import { startedCluster } from './started-cluster.ts';
 
 // The leader checks its quorum once per election timeout, and hears nothing for a while afterwards.
 it('a leader with distant followers hands over at any moment of its quorum check', async () => {

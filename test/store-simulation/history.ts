@@ -1,7 +1,7 @@
 // Records client requests and responses with unique logical timestamps.
-import type { KvResponse, KvOperation, KvRequest } from './checkers/kv-history.js';
-import type { ModelRequest } from './checkers/kv-model.js';
-import { requestTag, type LoggedResult, type Reference } from './checkers/reference.js';
+import type { KvResponse, KvOperation, KvRequest } from './checkers/kv-history.ts';
+import type { ModelRequest } from './checkers/kv-model.ts';
+import { requestTag, type LoggedResult, type Reference } from './checkers/reference.ts';
 
 interface OperationRecord {
   readonly client: string;

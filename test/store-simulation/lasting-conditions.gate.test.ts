@@ -1,6 +1,5 @@
 // One condition of each kind. all-lasting-conditions.gate.test.ts runs them all, with more seeds.
-import { expect, it } from '@jest/globals';
-import { conditions, runLastingCondition } from './lasting-conditions.js';
+import { conditions, runLastingCondition } from './lasting-conditions.ts';
 
 it.each([
   "a follower's fsync takes 700 ms",

@@ -1,11 +1,11 @@
 // Simulations in which a condition never ends: slow disks, distant members, or a minority that is
 // hung or cut off. run.ts checks liveness only after its faults have stopped. Here, every member
 // that is neither hung nor cut off must serve its clients while the condition lasts.
-import { hasStarted } from '../../store/state/members.js';
-import { Cluster } from './cluster.js';
-import type { Machine } from './machine.js';
-import type { ClientStore } from './node.js';
-import { asError, World } from './world.js';
+import { hasStarted } from '../../store/state/members.ts';
+import { Cluster } from './cluster.ts';
+import type { Machine } from './machine.ts';
+import type { ClientStore } from './node.ts';
+import { asError, World } from './world.ts';
 
 interface Roles {
   readonly cluster: Cluster;

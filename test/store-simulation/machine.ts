@@ -1,22 +1,22 @@
 // A simulated machine: a disk and a backend that survive restarts, and at most one replica. Its
 // process runs the production member code on simulated dependencies.
-import type { BackendStorage } from '../../store/consensus/backend-storage.js';
-import type { MemberId } from '../../store/consensus/raft/message.js';
+import type { BackendStorage } from '../../store/consensus/backend-storage.ts';
+import type { MemberId } from '../../store/consensus/raft/message.ts';
 import type {
   ReplicaDeps,
   ReplicaOptions,
   ReplicaStart,
-} from '../../store/consensus/replica-deps.js';
-import type { Transport } from '../../store/consensus/transport.js';
-import { BackendUnusableError } from '../../store/recovery-advice.js';
-import { diskErrorOf, SimulatedDisk } from './disk.js';
-import type { Network } from './network.js';
-import { openNode, type SimulatedNode } from './node.js';
-import { Process, type ClockFault } from './process.js';
-import type { Random } from './random.js';
-import { SimulatedBackendStorage } from './backend-storage.js';
-import { asError, type World } from './world.js';
-import { Scheduler } from '../../runtime/scheduler/scheduler.js';
+} from '../../store/consensus/replica-deps.ts';
+import type { Transport } from '../../store/consensus/transport.ts';
+import { BackendUnusableError } from '../../store/recovery-advice.ts';
+import { diskErrorOf, SimulatedDisk } from './disk.ts';
+import type { Network } from './network.ts';
+import { openNode, type SimulatedNode } from './node.ts';
+import { Process, type ClockFault } from './process.ts';
+import type { Random } from './random.ts';
+import { SimulatedBackendStorage } from './backend-storage.ts';
+import { asError, type World } from './world.ts';
+import { Scheduler } from '../../runtime/scheduler/scheduler.ts';
 
 export interface Incarnation {
   readonly process: Process;

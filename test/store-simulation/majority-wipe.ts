@@ -2,11 +2,11 @@
 // while the other members are down or cut off. It is separate from run.ts, whose checkers assume
 // one history.
 import assert from 'node:assert/strict';
-import { unbounded } from '../../store/kv.js';
-import { hasStarted } from '../../store/state/members.js';
-import { Cluster } from './cluster.js';
-import type { Machine } from './machine.js';
-import { asError, World } from './world.js';
+import { unbounded } from '../../store/kv.ts';
+import { hasStarted } from '../../store/state/members.ts';
+import { Cluster } from './cluster.ts';
+import type { Machine } from './machine.ts';
+import { asError, World } from './world.ts';
 
 export type WipeOutcome = 'survivors stopped' | 'wiped members stopped';
 

@@ -1,9 +1,9 @@
 // Builds member records and membership changes for a simulated cluster. The URLs are never dialed.
-import { historyIdWrite, partialHistoryId } from '../../store/state/history-id.js';
-import { encodeMember, memberWrite } from '../../store/state/members.js';
-import type { MemberInfo } from '../../store/member-api.js';
-import type { ConfChange, MemberId } from '../../store/consensus/raft/message.js';
-import type { BackendWrite } from '../../store/backend/backend.js';
+import { historyIdWrite, partialHistoryId } from '../../store/state/history-id.ts';
+import { encodeMember, memberWrite } from '../../store/state/members.ts';
+import type { MemberInfo } from '../../store/member-api.ts';
+import type { ConfChange, MemberId } from '../../store/consensus/raft/message.ts';
+import type { BackendWrite } from '../../store/backend/backend.ts';
 
 function infoOf(id: MemberId, isLearner: boolean): MemberInfo {
   const name = `m${String(id)}`;

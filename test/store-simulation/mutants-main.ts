@@ -2,9 +2,9 @@
 // a catch only if the unmutated store passes the same run.
 // Usage: node dist/test/store-simulation/mutants-main.js [--runs=N] [--only=text]
 import { parseArgs } from 'node:util';
-import { mutants } from './mutants.js';
-import type { Mutant } from './mutants/patch.js';
-import { runSimulation, shortRun } from './run.js';
+import { mutants } from './mutants.ts';
+import type { Mutant } from './mutants/patch.ts';
+import { runSimulation, shortRun } from './run.ts';
 
 const { values } = parseArgs({
   options: {

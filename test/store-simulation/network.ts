@@ -2,22 +2,22 @@
 // links can be cut in one or both directions. Forwarded batches, peer requests and snapshots either
 // arrive or fail, and the sender cannot always tell which. Payloads are copied so that members
 // share no memory.
-import type { MemberId, Message } from '../../store/consensus/raft/message.js';
+import type { MemberId, Message } from '../../store/consensus/raft/message.ts';
 import type {
   ForwardOutcome,
   Peer,
   SnapshotMessage,
   Transport,
   TransportHandlers,
-} from '../../store/consensus/transport.js';
-import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
-import { StoreError } from '../../store/errors.js';
-import { historiesConflict } from '../../store/state/history-id.js';
-import { messageText } from '../store/consensus/raft/transcript-text.js';
-import { diskErrorOf } from './disk.js';
-import type { Process } from './process.js';
-import type { Random } from './random.js';
-import { asError, type World } from './world.js';
+} from '../../store/consensus/transport.ts';
+import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.ts';
+import { StoreError } from '../../store/errors.ts';
+import { historiesConflict } from '../../store/state/history-id.ts';
+import { messageText } from '../store/consensus/raft/transcript-text.ts';
+import { diskErrorOf } from './disk.ts';
+import type { Process } from './process.ts';
+import type { Random } from './random.ts';
+import { asError, type World } from './world.ts';
 
 interface Endpoint {
   readonly process: Process;

@@ -1,27 +1,27 @@
 // One incarnation of a member: the production replica (WAL, backend, state machine, Raft and
 // leases) on simulated dependencies, with a client API on top.
-import { StoreError } from '../../store/errors.js';
-import { isReadOnly, type KeyValue, type KeyValueStore } from '../../store/kv.js';
-import type { Command, CommandResult } from '../../store/state/command.js';
-import { randomId } from '../../store/state/history-id.js';
-import type { StateMachine } from '../../store/state/state-machine.js';
-import type { MemberId } from '../../store/consensus/raft/message.js';
+import { StoreError } from '../../store/errors.ts';
+import { isReadOnly, type KeyValue, type KeyValueStore } from '../../store/kv.ts';
+import type { Command, CommandResult } from '../../store/state/command.ts';
+import { randomId } from '../../store/state/history-id.ts';
+import type { StateMachine } from '../../store/state/state-machine.ts';
+import type { MemberId } from '../../store/consensus/raft/message.ts';
 import type {
   ReplicaOptions,
   ReplicaDeps,
   ReplicaStart,
-} from '../../store/consensus/replica-deps.js';
-import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
-import { DamagedReplica, openReplica } from '../../store/consensus/open-replica.js';
-import type { Replica } from '../../store/consensus/replica.js';
-import { assignHistoryId } from '../../store/consensus/assign-history-id.js';
-import { forwardToLeader } from '../../store/member/leader/forward-to-leader.js';
-import { HashCheck, readHashKv } from '../../store/member/leader/hash-check.js';
-import { LeaseExpiry } from '../../store/member/leader/lease-expiry.js';
-import { resolveMemberSettings } from '../../store/member/options.js';
-import { decideStart } from '../../store/member/start/decide-start.js';
-import { describeStoredMember } from '../../store/member/start/start-inputs.js';
-import { simulatedMachines } from './taps.js';
+} from '../../store/consensus/replica-deps.ts';
+import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.ts';
+import { DamagedReplica, openReplica } from '../../store/consensus/open-replica.ts';
+import type { Replica } from '../../store/consensus/replica.ts';
+import { assignHistoryId } from '../../store/consensus/assign-history-id.ts';
+import { forwardToLeader } from '../../store/member/leader/forward-to-leader.ts';
+import { HashCheck, readHashKv } from '../../store/member/leader/hash-check.ts';
+import { LeaseExpiry } from '../../store/member/leader/lease-expiry.ts';
+import { resolveMemberSettings } from '../../store/member/options.ts';
+import { decideStart } from '../../store/member/start/decide-start.ts';
+import { describeStoredMember } from '../../store/member/start/start-inputs.ts';
+import { simulatedMachines } from './taps.ts';
 
 export type ClientStore = Omit<KeyValueStore, 'status' | 'close'>;
 

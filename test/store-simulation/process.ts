@@ -1,8 +1,8 @@
 // A simulated process and its clock. Every external event (timer, message, disk completion) arrives
 // through `later`. A paused process (SIGSTOP, a long GC pause) receives its events when it resumes,
 // and a dead one never does.
-import type { Clock } from '../../runtime/time/clock.js';
-import type { World } from './world.js';
+import type { Clock } from '../../runtime/time/clock.ts';
+import type { World } from './world.ts';
 
 export interface ClockFault {
   /** Clock speed relative to virtual time: 1.01 runs 1% fast. */

@@ -1,5 +1,5 @@
 // A seeded random source. The same seed reproduces the same run.
-import { seededRandom } from '../store/consensus/raft/simulation.js';
+import { seededRandom } from '../store/consensus/raft/simulation.ts';
 
 const maxDelayMs = 1_500;
 

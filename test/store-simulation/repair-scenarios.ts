@@ -1,8 +1,8 @@
 // One scenario for each condition of a repair. repair.test.ts runs them, and each must fail with its
 // mutant from mutants/repair-mutants.ts.
 import assert from 'node:assert/strict';
-import { writeHistoryFile } from '../../store/consensus/wal/history-file.js';
-import { openCluster } from './started-cluster.js';
+import { writeHistoryFile } from '../../store/consensus/wal/history-file.ts';
+import { openCluster } from './started-cluster.ts';
 
 /** Runs `play` on three started members, of which `a` is the leader. */
 const scenario = (play) => async () => {

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../support/cleanup.js';
-import { repairMutants } from './mutants/repair-mutants.js';
-import { repairScenarios } from './repair-scenarios.js';
+import { onTestFinished } from '../support/cleanup.ts';
+import { repairMutants } from './mutants/repair-mutants.ts';
+import { repairScenarios } from './repair-scenarios.ts';
 
 it.each(Object.entries(repairScenarios))('a member that repairs itself %s', async (_, scenario) => {
   await expect(scenario()).resolves.toBeUndefined();

@@ -1,19 +1,18 @@
 // Tests the state that a member recovers when it restarts.
-import { describe, expect, it } from '@jest/globals';
-import { encodeConfChange } from '../../store/consensus/raft/membership.js';
-import { encodeCounter } from '../../store/backend/backend.js';
-import { indexKey, termKey } from '../../store/backend/write-buffer.js';
-import { Wal } from '../../store/consensus/wal/wal.js';
-import { Cluster } from './cluster.js';
-import { SimulatedDisk } from './disk.js';
-import { Machine } from './machine.js';
-import { changeOf, initialMemberWrites } from './members.js';
-import { Network } from './network.js';
-import { openNode } from './node.js';
-import { Process } from './process.js';
-import { SimulatedBackendStorage } from './backend-storage.js';
-import { World } from './world.js';
-import { Scheduler } from '../../runtime/scheduler/scheduler.js';
+import { encodeConfChange } from '../../store/consensus/raft/membership.ts';
+import { encodeCounter } from '../../store/backend/backend.ts';
+import { indexKey, termKey } from '../../store/backend/write-buffer.ts';
+import { Wal } from '../../store/consensus/wal/wal.ts';
+import { Cluster } from './cluster.ts';
+import { SimulatedDisk } from './disk.ts';
+import { Machine } from './machine.ts';
+import { changeOf, initialMemberWrites } from './members.ts';
+import { Network } from './network.ts';
+import { openNode } from './node.ts';
+import { Process } from './process.ts';
+import { SimulatedBackendStorage } from './backend-storage.ts';
+import { World } from './world.ts';
+import { Scheduler } from '../../runtime/scheduler/scheduler.ts';
 
 const identity = { clusterId: 1n, memberId: 1n };
 const voters = [1n, 2n, 3n];

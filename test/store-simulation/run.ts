@@ -1,20 +1,20 @@
 // One simulation run: the cluster serves load under faults, all faults are healed, the members must
 // recover and converge, and the recorded history is checked. A run is deterministic for its seed.
 import assert from 'node:assert/strict';
-import { checkKvHistory, explain } from './checkers/kv-history.js';
-import { keyValueText, rangeOf } from './checkers/kv-model.js';
-import { LeaseSafety } from './checkers/leases.js';
-import { RaftSafety } from './checkers/raft-safety.js';
-import { Reference } from './checkers/reference.js';
-import { Client } from './client.js';
-import { Cluster } from './cluster.js';
-import { faultKinds, Faults, type FaultKind } from './faults.js';
-import { History } from './history.js';
-import type { NetworkFaults } from './network.js';
-import { installTaps } from './taps.js';
-import { WatchClient } from './watch-client.js';
-import { allKeys } from './workload.js';
-import { asError, World } from './world.js';
+import { checkKvHistory, explain } from './checkers/kv-history.ts';
+import { keyValueText, rangeOf } from './checkers/kv-model.ts';
+import { LeaseSafety } from './checkers/leases.ts';
+import { RaftSafety } from './checkers/raft-safety.ts';
+import { Reference } from './checkers/reference.ts';
+import { Client } from './client.ts';
+import { Cluster } from './cluster.ts';
+import { faultKinds, Faults, type FaultKind } from './faults.ts';
+import { History } from './history.ts';
+import type { NetworkFaults } from './network.ts';
+import { installTaps } from './taps.ts';
+import { WatchClient } from './watch-client.ts';
+import { allKeys } from './workload.ts';
+import { asError, World } from './world.ts';
 
 export interface RunOptions {
   /** Duration of the fault phase, in virtual time. */

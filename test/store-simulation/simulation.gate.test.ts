@@ -1,11 +1,10 @@
 // Short whole-cluster simulations with fixed seeds; more-seeds.gate.test.ts has more. run.ts
 // defines a run and checkers/ the invariants. A failure prints the command that reproduces it, and
 // README.md explains how to interpret it.
-import { describe, expect, it } from '@jest/globals';
-import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
-import { runMajorityWipe } from './majority-wipe.js';
-import { runSimulation, shortRun } from './run.js';
-import { openInMemoryStore } from '../support/stores/in-memory-store.js';
+import { firstSeeds, runFixedSeeds } from './fixed-seeds.ts';
+import { runMajorityWipe } from './majority-wipe.ts';
+import { runSimulation, shortRun } from './run.ts';
+import { openInMemoryStore } from '../support/stores/in-memory-store.ts';
 
 describe('a cluster under faults', () => {
   it.each(firstSeeds(1, 4))('satisfies every invariant for seeds starting at %d', runFixedSeeds);

@@ -2,9 +2,9 @@
 // reproduces it and exits with 1.
 // Usage: node dist/test/store-simulation/soak.js [--seconds=N] [--seed=N] [--runs=N] [--trace]
 import { parseArgs } from 'node:util';
-import { longRun, runSimulation, shortRun, type RunResult } from './run.js';
-import { conditions, runLastingCondition } from './lasting-conditions.js';
-import { runMajorityWipe } from './majority-wipe.js';
+import { longRun, runSimulation, shortRun, type RunResult } from './run.ts';
+import { conditions, runLastingCondition } from './lasting-conditions.ts';
+import { runMajorityWipe } from './majority-wipe.ts';
 
 const { values } = parseArgs({
   options: {

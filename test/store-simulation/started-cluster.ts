@@ -1,9 +1,9 @@
 // A simulated cluster with production timeouts, for tests of a single rule on a fake clock.
-import { hasStarted } from '../../store/state/members.js';
-import { onTestFinished } from '../support/cleanup.js';
-import { Cluster } from './cluster.js';
-import type { Machine } from './machine.js';
-import { World } from './world.js';
+import { hasStarted } from '../../store/state/members.ts';
+import { onTestFinished } from '../support/cleanup.ts';
+import { Cluster } from './cluster.ts';
+import type { Machine } from './machine.ts';
+import { World } from './world.ts';
 
 /** Creates three members, and starts none. */
 export function openCluster(seed = 1) {

@@ -1,9 +1,9 @@
 // Lets the checkers observe production code by wrapping its methods for the duration of a run, so
 // that it needs no test hooks. Only one run can have taps installed at a time.
-import type { Ready } from '../../store/consensus/raft/message.js';
-import { Raft } from '../../store/consensus/raft/raft.js';
-import { StateMachine } from '../../store/state/state-machine.js';
-import type { WatchedRaft } from './checkers/raft-safety.js';
+import type { Ready } from '../../store/consensus/raft/message.ts';
+import { Raft } from '../../store/consensus/raft/raft.ts';
+import { StateMachine } from '../../store/state/state-machine.ts';
+import type { WatchedRaft } from './checkers/raft-safety.ts';
 
 export interface TapObserver {
   readyTaken(raft: WatchedRaft, ready: Ready): void;

@@ -1,12 +1,11 @@
 // Tests the WAL on the simulated disk, with a power loss at any of its operations.
-import { describe, expect, it } from '@jest/globals';
 import { isDeepStrictEqual } from 'node:util';
-import type { Entry, HardState } from '../../store/consensus/raft/message.js';
-import { Wal, type SaveBatch } from '../../store/consensus/wal/wal.js';
-import { SimulatedDisk } from './disk.js';
-import { Process } from './process.js';
-import type { Random } from './random.js';
-import { World } from './world.js';
+import type { Entry, HardState } from '../../store/consensus/raft/message.ts';
+import { Wal, type SaveBatch } from '../../store/consensus/wal/wal.ts';
+import { SimulatedDisk } from './disk.ts';
+import { Process } from './process.ts';
+import type { Random } from './random.ts';
+import { World } from './world.ts';
 
 const bootstrap = { index: 1, term: 1, membership: { voters: [1n], learners: [] } };
 

@@ -1,13 +1,13 @@
 // A simulated watch client. It watches through one member until that member dies or ends the watch,
 // then resumes from the next revision through another. Each watch is recorded for the checker.
 import { setMaxListeners } from 'node:events';
-import type { WatchBatch, WatchQuery } from '../../store/kv.js';
-import { checkWatch, type WatchRecord } from './checkers/watches.js';
-import type { Reference } from './checkers/reference.js';
-import { codeOf } from './client.js';
-import type { Random } from './random.js';
-import { allKeys, keyNames } from './workload.js';
-import type { World } from './world.js';
+import type { WatchBatch, WatchQuery } from '../../store/kv.ts';
+import { checkWatch, type WatchRecord } from './checkers/watches.ts';
+import type { Reference } from './checkers/reference.ts';
+import { codeOf } from './client.ts';
+import type { Random } from './random.ts';
+import { allKeys, keyNames } from './workload.ts';
+import type { World } from './world.ts';
 
 /** A watcher's view of a member. */
 export interface WatchTarget {

@@ -1,6 +1,6 @@
 // Generates random client requests over a few keys, so that clients conflict.
-import type { Op, RangeQuery, Txn } from '../../store/kv.js';
-import type { Random } from './random.js';
+import type { Op, RangeQuery, Txn } from '../../store/kv.ts';
+import type { Random } from './random.ts';
 
 export type ClientAction =
   | { readonly type: 'txn'; readonly txn: Txn }

@@ -2,7 +2,7 @@
 // one at a time, each followed by one real event-loop iteration (promises, then setImmediate
 // callbacks), so a run depends only on its seed.
 import { crc32 } from 'node:zlib';
-import { Random } from './random.js';
+import { Random } from './random.ts';
 
 interface ScheduledTask {
   readonly atMs: number;

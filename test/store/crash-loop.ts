@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { openMember, prefixEnd } from '../../store/index.js';
+import { openMember, prefixEnd } from '../../store/index.ts';
 
 export interface Acknowledged {
   /** The last acknowledged value of each key. */

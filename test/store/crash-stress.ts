@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findLosses, killWriter, type Acknowledged } from './crash-loop.js';
+import { findLosses, killWriter, type Acknowledged } from './crash-loop.ts';
 
 const rounds = Number(process.env['ROUNDS'] ?? 60);
 const seed = Number(process.env['SEED'] ?? process.pid);

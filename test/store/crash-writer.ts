@@ -1,7 +1,7 @@
 // The child process of the crash test. It writes pairs of keys continuously until it is killed, and
 // prints one line per acknowledged write with a single synchronous write(2).
 import fs from 'node:fs';
-import { openMember } from '../../store/index.js';
+import { openMember } from '../../store/index.ts';
 
 const [, , dataDir = '', from = '0'] = process.argv;
 const writers = 16;

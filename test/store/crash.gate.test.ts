@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findLosses, killWriter, type Acknowledged } from './crash-loop.js';
+import { findLosses, killWriter, type Acknowledged } from './crash-loop.ts';
 
 it('repeated SIGKILLs lose no acknowledged write and tear no transaction', async () => {
   const dataDir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-crash-'));

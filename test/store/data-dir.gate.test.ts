@@ -1,4 +1,3 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -7,9 +6,9 @@ import { join } from 'node:path';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { lockDataDir, ensureDirectory } from '../../store/data-dir.js';
-import { lockDirectory } from '../../store/data-dir-lock.js';
-import { itNeeding } from '../support/needing.js';
+import { lockDataDir, ensureDirectory } from '../../store/data-dir.ts';
+import { lockDirectory } from '../../store/data-dir-lock.ts';
+import { itNeeding } from '../support/needing.ts';
 
 const holderPath = fileURLToPath(new URL('./lock-holder.js', import.meta.url));
 

@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { maxHoldMs, FaultInjector, type HeldWrite } from '../../store/index.js';
-import { SteppedClock } from '../support/clocks/stepped-clock.js';
+import { maxHoldMs, FaultInjector, type HeldWrite } from '../../store/index.ts';
+import { SteppedClock } from '../support/clocks/stepped-clock.ts';
 
 function setUp(): { clock: SteppedClock; faults: FaultInjector; events: string[] } {
   const clock = new SteppedClock();

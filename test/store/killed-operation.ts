@@ -2,9 +2,9 @@
 // The steps are the moments before and after each change to the names in the data directory `c`.
 import fs from 'node:fs';
 import { relative } from 'node:path';
-import { openMember, restoreBackup } from '../../store/index.js';
-import { TestNodes } from './member/test-nodes.js';
-import { forceRecover } from './recovery/force-recover.js';
+import { openMember, restoreBackup } from '../../store/index.ts';
+import { TestNodes } from './member/test-nodes.ts';
+import { forceRecover } from './recovery/force-recover.ts';
 
 const [operation, step, peerUrls] = process.argv.slice(2);
 let stepsLeft = Number(step);

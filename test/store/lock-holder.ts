@@ -1,7 +1,7 @@
 // The child process of the data directory lock tests. It takes the lock, prints one line and holds
 // the lock until it is killed.
 import { createServer } from 'node:net';
-import { lockDataDir } from '../../store/data-dir.js';
+import { lockDataDir } from '../../store/data-dir.ts';
 
 const [, , dataDir = ''] = process.argv;
 try {

@@ -1,11 +1,10 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openMember, type Member, type MemberOptions } from '../../store/index.js';
-import { SteppedClock } from '../support/clocks/stepped-clock.js';
-import { until } from '../support/until.js';
-import { Memory } from '../../runtime/memory/memory.js';
+import { openMember, type Member, type MemberOptions } from '../../store/index.ts';
+import { SteppedClock } from '../support/clocks/stepped-clock.ts';
+import { until } from '../support/until.ts';
+import { Memory } from '../../runtime/memory/memory.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { maySetRecoveryKey, openMember, recoveryKeyRecordKey } from '../../store/index.js';
-import { onTestFinished } from '../support/cleanup.js';
+import { maySetRecoveryKey, openMember, recoveryKeyRecordKey } from '../../store/index.ts';
+import { onTestFinished } from '../support/cleanup.ts';
 
 const put = (key) => ({ type: 'put', key, value: Buffer.from('value') });
 const txn = (success, failure = []) => ({ compare: [], success, failure });

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { startStore, type StoreOptions } from '../../store/start-store.js';
-import { putOp, range, rangeOp, txnOf, all } from '../contracts/operations.js';
-import { post } from './etcd-server/running-api.js';
+import { startStore, type StoreOptions } from '../../store/start-store.ts';
+import { putOp, range, rangeOp, txnOf, all } from '../contracts/operations.ts';
+import { post } from './etcd-server/running-api.ts';
 
 it('a store advertises only its actual client URL in the member list', async () => {
   const store = await startStore();

@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { requestIdKey, Trace, type TraceMark, type Member } from '../../store/index.js';
-import { selectRequestMarks } from '../support/servers/request-marks.js';
-import { TestNodes } from './member/test-nodes.js';
+import { requestIdKey, Trace, type TraceMark, type Member } from '../../store/index.ts';
+import { selectRequestMarks } from '../support/servers/request-marks.ts';
+import { TestNodes } from './member/test-nodes.ts';
 
 const nodes = new TestNodes();
 afterAll(() => nodes.close());

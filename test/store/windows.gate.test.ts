@@ -1,16 +1,15 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { describeFailure } from '../../client/describe-failure.js';
-import { lmdbBackendStorage } from '../../store/consensus/lmdb-backend-storage.js';
-import { openMember, restoreBackup, saveSnapshot } from '../../store/index.js';
-import { nodeFileSteps } from '../../store/backend/database-files.js';
-import { openLmdbBackend } from '../../store/backend/lmdb-backend.js';
-import type { Backend } from '../../store/backend/backend.js';
-import { syncPath } from '../../runtime/files/sync-path.js';
-import { all, bytes, put, text } from '../contracts/operations.js';
-import { imitateWindows } from '../support/imitate-windows.js';
+import { describeFailure } from '../../client/describe-failure.ts';
+import { lmdbBackendStorage } from '../../store/consensus/lmdb-backend-storage.ts';
+import { openMember, restoreBackup, saveSnapshot } from '../../store/index.ts';
+import { nodeFileSteps } from '../../store/backend/database-files.ts';
+import { openLmdbBackend } from '../../store/backend/lmdb-backend.ts';
+import type { Backend } from '../../store/backend/backend.ts';
+import { syncPath } from '../../runtime/files/sync-path.ts';
+import { all, bytes, put, text } from '../contracts/operations.ts';
+import { imitateWindows } from '../support/imitate-windows.ts';
 
 const write = (backend: Backend, key: string) =>
   backend.commit([{ bucket: 'key', key: bytes(key), value: bytes(key) }]);

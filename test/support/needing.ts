@@ -3,7 +3,6 @@
 //
 // Tests that CI cannot always run call `skip` themselves, and the summary names them too. They need
 // another operating system, another version of a program, or root for a real kubelet.
-import { describe, it } from '@jest/globals';
 
 type Declare<Body> = (title: string, body: Body, timeoutMs?: number) => void;
 

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from './cleanup.js';
+import { onTestFinished } from './cleanup.ts';
 
 /** Writes the files to a new repository with an empty cache, and makes it the working directory. */
 export function useFiles(files) {

@@ -1,7 +1,7 @@
 // Warns when an APIService names a Service but the server runs without --enable-aggregation, so
 // that the Service would get no requests.
-import { isSet } from '../../apimachinery/field-accessors.js';
-import type { AdmissionPlugin } from '../chain.js';
+import { isSet } from '../../apimachinery/field-accessors.ts';
+import type { AdmissionPlugin } from '../chain.ts';
 
 export const aggregationHint: AdmissionPlugin = {
   name: 'AggregationHint',

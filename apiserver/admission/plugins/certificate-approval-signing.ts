@@ -1,10 +1,10 @@
 // The CertificateApproval and CertificateSigning plugins. Approving or signing a CSR requires the
 // `approve` or `sign` verb on the `signers` resource, for the CSR's signerName or for `DOMAIN/*`.
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { semanticDeepEqual, getString } from '../../apimachinery/field-accessors.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { admissionForbidden } from '../plugin-helpers.js';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import { semanticDeepEqual, getString } from '../../apimachinery/field-accessors.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
 
 const group = 'certificates.k8s.io';
 const signers = { group, version: '*', plural: 'signers' };

@@ -1,18 +1,18 @@
 // Admission for the kinds that name a signer, apart from CSRs: the ClusterTrustBundleAttest plugin,
 // and the checks of a PodCertificateRequest's status that need the authorizer or the clock.
-import type { Clock } from '../../../runtime/time/clock.js';
-import { quote } from '../../apimachinery/api-error.js';
-import { getString, semanticDeepEqual } from '../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { quote } from '../../apimachinery/api-error.ts';
+import { getString, semanticDeepEqual } from '../../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
 import {
   forbiddenField,
   invalid,
   invalidObject,
-} from '../../apimachinery/validation/field-error.js';
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import type { AdmissionPlugin } from '../chain.js';
-import { admissionForbidden } from '../plugin-helpers.js';
-import { mayActForSigner } from './certificate-approval-signing.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
+import { mayActForSigner } from './certificate-approval-signing.ts';
 
 /** Leaves out finalizers and owner references, which the garbage collector must be able to change. */
 const attestedParts = (bundle: KubeObject | undefined) =>

@@ -1,12 +1,12 @@
 // The CertificateSubjectRestriction plugin. Rejects CSRs for the kube-apiserver-client signer that
 // request the system:masters group.
-import { getString } from '../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { mastersGroup } from '../../apimachinery/user-info.js';
-import { csrOrganizations } from '../../pki/csr.js';
-import type { AdmissionPlugin } from '../chain.js';
-import type { OfflinePlugin } from '../offline-plugin.js';
-import { matchObject, admissionForbidden } from '../plugin-helpers.js';
+import { getString } from '../../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { mastersGroup } from '../../apimachinery/user-info.ts';
+import { csrOrganizations } from '../../pki/csr.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import type { OfflinePlugin } from '../offline-plugin.ts';
+import { matchObject, admissionForbidden } from '../plugin-helpers.ts';
 
 const signer = 'kubernetes.io/kube-apiserver-client';
 

@@ -2,13 +2,13 @@
 // approves such a CSR if its requester is authorized, and the certificate then grants all of that
 // user's permissions. The impersonating user must therefore be authorized to obtain the certificate
 // too. This check is part of the API and cannot be disabled.
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { getString } from '../../apimachinery/field-accessors.js';
-import { csrApprovalSubresources } from '../../kinds/validation/kubelet-certificate.js';
-import { kubeletClientSigner } from '../../kinds/validation/signer-name.js';
-import { parseCsr } from '../../pki/csr.js';
-import type { AdmissionPlugin } from '../chain.js';
-import { admissionForbidden } from '../plugin-helpers.js';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import { getString } from '../../apimachinery/field-accessors.ts';
+import { csrApprovalSubresources } from '../../kinds/validation/kubelet-certificate.ts';
+import { kubeletClientSigner } from '../../kinds/validation/signer-name.ts';
+import { parseCsr } from '../../pki/csr.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
 
 const group = 'certificates.k8s.io';
 const plural = 'certificatesigningrequests';

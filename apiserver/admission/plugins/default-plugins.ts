@@ -1,37 +1,37 @@
 // The admission plugins that are enabled by default. --disable-admission-plugins can disable those
 // that also exist in kube-apiserver; flags/admission-plugin-order.ts lists them in execution order.
 // Plugins that are off by default are in optional/optional-plugins.ts.
-import type { AdmissionPlugin } from '../chain.js';
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import type { Release } from '../../releases/release.js';
-import { certificateApprovalAndSigning } from './certificate-approval-signing.js';
-import { clusterTrustBundleAttest } from './certificate-signers.js';
-import { certificateSubjectRestriction } from './certificate-subject-restriction.js';
-import { defaultStorageAndIngressClass } from './default-storage-ingress-class.js';
-import { defaultTolerationSeconds, type TolerationSeconds } from './default-toleration-seconds.js';
-import type { EntryGetter, EntryLister, NamespaceIterator } from '../listers.js';
-import { nodeDeclaredFeatures } from './node-declared-features.js';
-import { podResizeValidator } from './pod-resize-validator.js';
-import { podSecurity } from './pod-security/pod-security.js';
-import type { PodSecuritySettings } from './pod-security/settings.js';
-import { podTopologyLabels } from './pod-topology-labels.js';
-import { persistentVolumeClaimResize } from './persistent-volume-claim-resize.js';
-import { priority } from './priority.js';
-import { storageObjectInUseProtection } from './storage-object-in-use-protection.js';
-import { taintNodesByCondition } from './taint-nodes-by-condition.js';
-import { limitRanger } from './limit-ranger.js';
-import { namespaceLifecycle } from './namespace-lifecycle.js';
-import { mutatingPolicies, type MutatingPolicyDeps } from '../policies/mutating-policies.js';
-import { validatingPolicies, type ValidatingPolicyDeps } from '../policies/validating-policies.js';
-import type { LimitedResource } from './resource-quota/limited-resources.js';
-import { resourceQuota } from './resource-quota/resource-quota.js';
-import { runtimeClass } from './runtime-class.js';
-import { serviceAccount, type ServiceAccountPluginDeps } from './service-account.js';
+import type { AdmissionPlugin } from '../chain.ts';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import type { Release } from '../../releases/release.ts';
+import { certificateApprovalAndSigning } from './certificate-approval-signing.ts';
+import { clusterTrustBundleAttest } from './certificate-signers.ts';
+import { certificateSubjectRestriction } from './certificate-subject-restriction.ts';
+import { defaultStorageAndIngressClass } from './default-storage-ingress-class.ts';
+import { defaultTolerationSeconds, type TolerationSeconds } from './default-toleration-seconds.ts';
+import type { EntryGetter, EntryLister, NamespaceIterator } from '../listers.ts';
+import { nodeDeclaredFeatures } from './node-declared-features.ts';
+import { podResizeValidator } from './pod-resize-validator.ts';
+import { podSecurity } from './pod-security/pod-security.ts';
+import type { PodSecuritySettings } from './pod-security/settings.ts';
+import { podTopologyLabels } from './pod-topology-labels.ts';
+import { persistentVolumeClaimResize } from './persistent-volume-claim-resize.ts';
+import { priority } from './priority.ts';
+import { storageObjectInUseProtection } from './storage-object-in-use-protection.ts';
+import { taintNodesByCondition } from './taint-nodes-by-condition.ts';
+import { limitRanger } from './limit-ranger.ts';
+import { namespaceLifecycle } from './namespace-lifecycle.ts';
+import { mutatingPolicies, type MutatingPolicyDeps } from '../policies/mutating-policies.ts';
+import { validatingPolicies, type ValidatingPolicyDeps } from '../policies/validating-policies.ts';
+import type { LimitedResource } from './resource-quota/limited-resources.ts';
+import { resourceQuota } from './resource-quota/resource-quota.ts';
+import { runtimeClass } from './runtime-class.ts';
+import { serviceAccount, type ServiceAccountPluginDeps } from './service-account.ts';
 import {
   mutatingWebhooks,
   validatingWebhooks,
   type WebhookPluginDeps,
-} from '../webhooks/dispatcher.js';
+} from '../webhooks/dispatcher.ts';
 
 /** Dependencies of the plugins that need more than listers: a controller, CEL or webhooks. */
 export interface ExtendedPluginDeps {

@@ -1,11 +1,11 @@
 // The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
 // class that is annotated as the default. If there are several, the newest wins.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
-import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.js';
-import { getOrCreateObject, isSet, getStringMap } from '../../apimachinery/field-accessors.js';
-import type { AdmissionPlugin } from '../chain.js';
-import { memoizeByEntry, type ListerResource, type EntryLister } from '../listers.js';
-import { matchObject } from '../plugin-helpers.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
+import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.ts';
+import { getOrCreateObject, isSet, getStringMap } from '../../apimachinery/field-accessors.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import { memoizeByEntry, type ListerResource, type EntryLister } from '../listers.ts';
+import { matchObject } from '../plugin-helpers.ts';
 
 interface DefaultClassRule {
   readonly plugin: string;

@@ -1,9 +1,9 @@
 // The DefaultTolerationSeconds plugin. Adds tolerations for the not-ready and unreachable taints to
 // Pods that lack them. They last five minutes unless flags override that.
-import { getObjects, getOrCreateObject, getString } from '../../apimachinery/field-accessors.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import type { AdmissionPlugin } from '../chain.js';
-import { matchObject } from '../plugin-helpers.js';
+import { getObjects, getOrCreateObject, getString } from '../../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import { matchObject } from '../plugin-helpers.ts';
 
 const effect = 'NoExecute';
 

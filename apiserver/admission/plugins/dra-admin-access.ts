@@ -2,12 +2,12 @@
 // or be allocated admin access only in a namespace with the admin-access label, because users who
 // can write claims usually cannot label namespaces. This check is part of the API and cannot be
 // disabled.
-import { getObject, getObjects, getBool } from '../../apimachinery/field-accessors.js';
-import { forbiddenField, invalidObject } from '../../apimachinery/validation/field-error.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { requireInput } from '../inputs.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { type EntryGetter, namespaces } from '../listers.js';
+import { getObject, getObjects, getBool } from '../../apimachinery/field-accessors.ts';
+import { forbiddenField, invalidObject } from '../../apimachinery/validation/field-error.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { requireInput } from '../inputs.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { type EntryGetter, namespaces } from '../listers.ts';
 
 const label = 'resource.kubernetes.io/admin-access';
 

@@ -1,25 +1,25 @@
 // The LimitRanger plugin. Applies the default requests and limits of a namespace's LimitRanges to
 // containers, and rejects Pods and PVCs that violate their min, max or maxLimitRequestRatio.
-import { formatAggregate } from '../../apimachinery/api-error.js';
-import { setKey } from '../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { formatQuantity, quantityMilliValue, type Quantity } from '../../apimachinery/quantity.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { defaultPodLevelResources } from '../../kinds/core/pod/pod-resources.js';
-import { effectivePodResources } from '../../kinds/core/pod/effective-resources.js';
+import { formatAggregate } from '../../apimachinery/api-error.ts';
+import { setKey } from '../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { formatQuantity, quantityMilliValue, type Quantity } from '../../apimachinery/quantity.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { defaultPodLevelResources } from '../../kinds/core/pod/pod-resources.ts';
+import { effectivePodResources } from '../../kinds/core/pod/effective-resources.ts';
 import {
   getObject,
   getObjects,
   getOrCreateObject,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { quantityEntries } from '../../kinds/validation/quantities.js';
-import { requireInput } from '../inputs.js';
-import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { ListerSnapshot, EntryLister } from '../listers.js';
-import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
-import { admissionForbidden } from '../plugin-helpers.js';
+} from '../../apimachinery/field-accessors.ts';
+import { quantityEntries } from '../../kinds/validation/quantities.ts';
+import { requireInput } from '../inputs.ts';
+import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import type { ListerSnapshot, EntryLister } from '../listers.ts';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
 
 const limitRanges = { group: '', version: 'v1', plural: 'limitranges' };
 

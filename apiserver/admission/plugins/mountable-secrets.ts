@@ -1,8 +1,8 @@
 // Checks which Secrets a Pod references. A ServiceAccount with the annotation
 // kubernetes.io/enforce-mountable-secrets limits its Pods to the Secrets that it lists. Mirror Pods
 // may reference none.
-import { getObjects, isSet, getString } from '../../apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { getObjects, isSet, getString } from '../../apimachinery/field-accessors.ts';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
 
 const enforceAnnotation = 'kubernetes.io/enforce-mountable-secrets';
 

@@ -1,14 +1,14 @@
 // The NamespaceLifecycle plugin. Rejects writes to a namespace that does not exist, creates in a
 // terminating namespace, and deletion of the immortal namespaces. A create commits only if its
 // namespace is still unchanged.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
-import { forbidden, notFound, isNamespaces } from '../../apimachinery/api-error.js';
-import { defaultRelease } from '../../releases/release.js';
-import { requireInput } from '../inputs.js';
-import type { CacheEntry } from '../../storage/cache/watch-cache-types.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { type EntryGetter, namespaces } from '../listers.js';
-import { admissionForbidden } from '../plugin-helpers.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
+import { forbidden, notFound, isNamespaces } from '../../apimachinery/api-error.ts';
+import { defaultRelease } from '../../releases/release.ts';
+import { requireInput } from '../inputs.ts';
+import type { CacheEntry } from '../../storage/cache/watch-cache-types.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { type EntryGetter, namespaces } from '../listers.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
 
 const immortal = new Set(['default', 'kube-system', 'kube-public']);
 

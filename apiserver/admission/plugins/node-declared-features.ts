@@ -6,13 +6,13 @@ import {
   semanticDeepEqual,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
-import { quote } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { AdmissionPlugin } from '../chain.js';
-import { type EntryGetter, nodes } from '../listers.js';
-import { admissionForbidden } from '../plugin-helpers.js';
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
+} from '../../apimachinery/field-accessors.ts';
+import { quote } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import { type EntryGetter, nodes } from '../listers.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
 
 /** For each feature, a predicate that reports whether a Pod update requires it. */
 const features: Readonly<Record<string, (next: KubeObject, old: KubeObject) => boolean>> = {

@@ -1,12 +1,12 @@
 // The PersistentVolumeClaimResize plugin. A PVC may grow only if its StorageClass sets
 // allowVolumeExpansion.
-import { asQuantity } from '../../kinds/validation/quantities.js';
-import { getBool, getString, valueAt } from '../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { requireInput } from '../inputs.js';
-import type { AdmissionPlugin } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
-import { matchObject, admissionForbidden } from '../plugin-helpers.js';
+import { asQuantity } from '../../kinds/validation/quantities.ts';
+import { getBool, getString, valueAt } from '../../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { requireInput } from '../inputs.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import type { EntryGetter } from '../listers.ts';
+import { matchObject, admissionForbidden } from '../plugin-helpers.ts';
 
 const storageClasses = { group: 'storage.k8s.io', version: 'v1', plural: 'storageclasses' };
 

@@ -1,10 +1,10 @@
 // The PodResizeValidator plugin. Rejects a resize beyond the node's allocatable resources
 // (KEP-1287). Kubernetes has it from 1.36 on.
-import { effectivePodResources } from '../../kinds/core/pod/effective-resources.js';
-import { getObject, getString } from '../../apimachinery/field-accessors.js';
-import { quantityEntries } from '../../kinds/validation/quantities.js';
-import { quote, type ApiError } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { effectivePodResources } from '../../kinds/core/pod/effective-resources.ts';
+import { getObject, getString } from '../../apimachinery/field-accessors.ts';
+import { quantityEntries } from '../../kinds/validation/quantities.ts';
+import { quote, type ApiError } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
 import {
   addQuantities,
   compareQuantities,
@@ -12,11 +12,11 @@ import {
   quantityValue,
   type Quantity,
   zeroQuantity,
-} from '../../apimachinery/quantity.js';
-import { defaultRelease, type Release } from '../../releases/release.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { type EntryGetter, nodes } from '../listers.js';
-import { admissionForbidden } from '../plugin-helpers.js';
+} from '../../apimachinery/quantity.ts';
+import { defaultRelease, type Release } from '../../releases/release.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { type EntryGetter, nodes } from '../listers.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
 
 const operatingSystem = 'kubernetes.io/os';
 

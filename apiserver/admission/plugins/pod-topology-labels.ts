@@ -1,10 +1,10 @@
 // The PodTopologyLabels plugin. Copies the zone and region labels of a Node to the Pods bound to
 // it, so that containers can read them through the downward API (KEP-4742).
-import { getObject, getString } from '../../apimachinery/field-accessors.js';
-import { defaultRelease } from '../../releases/release.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { type EntryGetter, nodes } from '../listers.js';
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
+import { getObject, getString } from '../../apimachinery/field-accessors.ts';
+import { defaultRelease } from '../../releases/release.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { type EntryGetter, nodes } from '../listers.ts';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
 
 const keys = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 

@@ -2,19 +2,19 @@
 // denial messages. The author of a policy must be able to read all objects of its paramKind, and
 // the author of a binding the objects that its paramRef selects. This check is part of the API and
 // cannot be disabled.
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import { getObject, semanticDeepEqual, getString } from '../../apimachinery/field-accessors.js';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import type { ResourceRegistry } from '../../kinds/resource-registry.ts';
+import { getObject, semanticDeepEqual, getString } from '../../apimachinery/field-accessors.ts';
 import {
   forbiddenField,
   invalidObject,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import { ownValue } from '../../apimachinery/json/json.js';
-import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
+} from '../../apimachinery/validation/field-error.ts';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import type { EntryGetter } from '../listers.ts';
 
 const group = 'admissionregistration.k8s.io';
 

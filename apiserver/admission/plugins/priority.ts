@@ -1,6 +1,6 @@
 // The Priority plugin. Sets a Pod's priority from its PriorityClass or from the global default, and
 // ensures that at most one PriorityClass is the global default.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
 import {
   getObject,
   copyField,
@@ -11,17 +11,17 @@ import {
   getOptionalInt,
   getOptionalString,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { requireInput } from '../inputs.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
+} from '../../apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { requireInput } from '../inputs.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
 import {
   memoizeByEntry,
   type ListerSnapshot,
   type EntryGetter,
   type EntryLister,
-} from '../listers.js';
-import { matchObject, admissionForbidden } from '../plugin-helpers.js';
+} from '../listers.ts';
+import { matchObject, admissionForbidden } from '../plugin-helpers.ts';
 
 const priorityClasses = { group: 'scheduling.k8s.io', version: 'v1', plural: 'priorityclasses' };
 

@@ -6,25 +6,25 @@ import {
   type Authorizer,
   type PolicyRule,
   fullAuthority,
-} from '../../auth/authorization/authorizer.js';
-import { isConstrainedImpersonation } from '../../auth/authorization/impersonation.js';
-import { goList, missingRules } from '../../auth/authorization/rbac/escalation-check.js';
-import { readRules } from '../../auth/authorization/rbac/policy-rule.js';
+} from '../../auth/authorization/authorizer.ts';
+import { isConstrainedImpersonation } from '../../auth/authorization/impersonation.ts';
+import { goList, missingRules } from '../../auth/authorization/rbac/escalation-check.ts';
+import { readRules } from '../../auth/authorization/rbac/policy-rule.ts';
 import {
   formatMissingRoles,
   rbacGroup,
   type RbacAuthorizer,
-} from '../../auth/authorization/rbac/rbac-authorizer.js';
-import { getRoleRef } from '../../auth/authorization/rbac/rbac-index.js';
-import { getObjects, getString } from '../../apimachinery/field-accessors.js';
-import { notFound, type ApiError } from '../../apimachinery/api-error.js';
-import { equalJson } from '../../apimachinery/json/json.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { isMaster, mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import { runIncrementally } from '../../../runtime/scheduler/yield.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { admissionForbidden } from '../plugin-helpers.js';
-import { markDenied } from '../../auth/authorization/denial.js';
+} from '../../auth/authorization/rbac/rbac-authorizer.ts';
+import { getRoleRef } from '../../auth/authorization/rbac/rbac-index.ts';
+import { getObjects, getString } from '../../apimachinery/field-accessors.ts';
+import { notFound, type ApiError } from '../../apimachinery/api-error.ts';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { isMaster, mastersGroup, type UserInfo } from '../../apimachinery/user-info.ts';
+import { runIncrementally } from '../../../runtime/scheduler/yield.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
+import { markDenied } from '../../auth/authorization/denial.ts';
 
 type Check = (request: AdmissionRequest, object: KubeObject, deps: EscalationDeps) => Promise<void>;
 

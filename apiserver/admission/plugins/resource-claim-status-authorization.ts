@@ -2,22 +2,22 @@
 // reservations, and each driver writes the status of its own devices. Each needs permission for its
 // fields in addition to permission for the subresource. This check is part of the API and cannot be
 // disabled.
-import { authorizationError, type Authorizer } from '../../auth/authorization/authorizer.js';
-import { serviceAccountNodeName } from '../../auth/authentication/implied-groups.js';
+import { authorizationError, type Authorizer } from '../../auth/authorization/authorizer.ts';
+import { serviceAccountNodeName } from '../../auth/authentication/implied-groups.ts';
 import {
   getObject,
   getObjects,
   semanticDeepEqual,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/field-accessors.ts';
 import {
   forbiddenField,
   invalidObject,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
 
 export const resourceClaimStatusAuthorization = (authorizer: Authorizer): AdmissionPlugin => ({
   name: 'ClaimStatusRights',

@@ -5,20 +5,20 @@ import {
   getObjects,
   getOptionalString,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { ownValue } from '../../apimachinery/json/json.js';
-import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
-import { parseQuantity } from '../../apimachinery/quantity.js';
-import { requireInput } from '../inputs.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
-import type { OfflinePlugin } from '../offline-plugin.js';
-import { matchObject, admissionForbidden } from '../plugin-helpers.js';
+} from '../../apimachinery/field-accessors.ts';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { parseQuantity } from '../../apimachinery/quantity.ts';
+import { requireInput } from '../inputs.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import type { EntryGetter } from '../listers.ts';
+import type { OfflinePlugin } from '../offline-plugin.ts';
+import { matchObject, admissionForbidden } from '../plugin-helpers.ts';
 import {
   createTolerationInterner,
   dropRedundantTolerations,
-} from './optional/toleration-superset.js';
-import { isNonNil } from '../../schema/empty-collections.js';
+} from './optional/toleration-superset.ts';
+import { isNonNil } from '../../schema/empty-collections.ts';
 
 const runtimeClasses = { group: 'node.k8s.io', version: 'v1', plural: 'runtimeclasses' };
 

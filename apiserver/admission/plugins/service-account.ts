@@ -1,6 +1,6 @@
 // The ServiceAccount plugin. Defaults a Pod's ServiceAccount, requires it to exist, adds its token
 // volume and imagePullSecrets, and enforces its mountable Secrets.
-import { isMirrorPod } from '../../kinds/core/pod/annotations.js';
+import { isMirrorPod } from '../../kinds/core/pod/annotations.ts';
 import {
   getObject,
   getObjects,
@@ -8,24 +8,24 @@ import {
   isSet,
   getOptionalBool,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { quote } from '../../apimachinery/api-error.js';
-import { cloneJson } from '../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { nameSuffix } from '../../apimachinery/generate-name.js';
-import { requireInput } from '../inputs.js';
-import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { memoizeByEntry, type EntryGetter } from '../listers.js';
+} from '../../apimachinery/field-accessors.ts';
+import { quote } from '../../apimachinery/api-error.ts';
+import { cloneJson } from '../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { nameSuffix } from '../../apimachinery/generate-name.ts';
+import { requireInput } from '../inputs.ts';
+import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { memoizeByEntry, type EntryGetter } from '../listers.ts';
 import {
   enforcesMountableSecrets,
   referencesSecrets,
   checkMountableSecrets,
-} from './mountable-secrets.js';
-import type { OfflinePlugin } from '../offline-plugin.js';
-import { matchObject, admissionForbidden, unclassifiedError } from '../plugin-helpers.js';
-import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
+} from './mountable-secrets.ts';
+import type { OfflinePlugin } from '../offline-plugin.ts';
+import { matchObject, admissionForbidden, unclassifiedError } from '../plugin-helpers.ts';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
 
 export interface ServiceAccountPluginDeps {
   readonly clock: Clock;

@@ -1,8 +1,8 @@
 // The StorageObjectInUseProtection plugin. Adds a protection finalizer to new PVCs,
 // PersistentVolumes and VolumeAttributesClasses. The storage protection controller removes it once
 // the object is no longer in use.
-import { storageProtectionFinalizers } from '../../kinds/storage/protection-finalizers.js';
-import type { AdmissionPlugin } from '../chain.js';
+import { storageProtectionFinalizers } from '../../kinds/storage/protection-finalizers.ts';
+import type { AdmissionPlugin } from '../chain.ts';
 
 export const storageObjectInUseProtection: AdmissionPlugin = {
   name: 'StorageObjectInUseProtection',

@@ -1,8 +1,8 @@
 // The TaintNodesByCondition plugin. Taints new Nodes as not-ready, so that nothing is scheduled on
 // them until a controller has observed that they are ready.
-import { getObjects, getOrCreateObject, getString } from '../../apimachinery/field-accessors.js';
-import type { AdmissionPlugin } from '../chain.js';
-import { matchObject } from '../plugin-helpers.js';
+import { getObjects, getOrCreateObject, getString } from '../../apimachinery/field-accessors.ts';
+import type { AdmissionPlugin } from '../chain.ts';
+import { matchObject } from '../plugin-helpers.ts';
 
 const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
 

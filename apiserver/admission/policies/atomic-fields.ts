@@ -1,7 +1,7 @@
 // Rejects atomic lists, maps and structs in a policy's ApplyConfiguration, as kube-apiserver does.
 // They would replace existing values that the policy's author may not know about.
-import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
+import { isJsonObject, type Json } from '../../apimachinery/kube-object.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
 
 /** The maximum number of paths listed in the error. */
 const maxReportedPaths = 100;

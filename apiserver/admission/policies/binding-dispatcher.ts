@@ -1,30 +1,30 @@
 // Finds the admission policies, bindings and params that apply to a request, and builds the CEL
 // variables for them.
-import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { namespaceType } from '../../cel/admission-variables.js';
-import { CelError } from '../../cel/interpreter/values.js';
-import { jsonToCel } from '../../cel/schema/json-to-cel.js';
-import { ApiError } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { Resource } from '../../kinds/resource.js';
-import type { AdmissionRequest } from '../chain.js';
-import { convertRequestObjects, type VersionedObjects } from '../conversion.js';
-import { buildCelVariables, type CelVariables } from '../cel-evaluation.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import { namespaceType } from '../../cel/admission-variables.ts';
+import { CelError } from '../../cel/interpreter/values.ts';
+import { jsonToCel } from '../../cel/schema/json-to-cel.ts';
+import { ApiError } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import type { AdmissionRequest } from '../chain.ts';
+import { convertRequestObjects, type VersionedObjects } from '../conversion.ts';
+import { buildCelVariables, type CelVariables } from '../cel-evaluation.ts';
 import {
   matchesObjectSelector,
   matchesNamespaceSelector,
   matchedResource,
   type MatchCriteria,
-} from '../matching.js';
-import type { ConfigurationCache } from '../configuration-cache.js';
+} from '../matching.ts';
+import type { ConfigurationCache } from '../configuration-cache.ts';
 import {
   findParamResource,
   resolveParams,
   type ParamLookup,
   type PolicyConfigError,
-} from './params.js';
-import type { Policy, PolicyBinding } from './policy.js';
+} from './params.ts';
+import type { Policy, PolicyBinding } from './policy.ts';
 
 export interface PolicyDeps {
   readonly params: ParamLookup;

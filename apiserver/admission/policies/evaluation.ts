@@ -1,15 +1,15 @@
 // Evaluates a policy's expressions for one request and one param object. They share variables and a
 // cost budget.
-import type { CelResult } from '../../cel/checker/declarations.js';
+import type { CelResult } from '../../cel/checker/declarations.ts';
 import {
   perCallCostLimit,
   perObjectCostLimit,
   type CompiledExpression,
-} from '../../cel/environment.js';
-import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { CelError } from '../../cel/interpreter/values.js';
-import { evaluate, outOfBudget, overBudget, type CelVariables } from '../cel-evaluation.js';
-import { LazyVariables } from './variables.js';
+} from '../../cel/environment.ts';
+import type { PolicyVariable } from '../../cel/policy-expressions.ts';
+import { CelError } from '../../cel/interpreter/values.ts';
+import { evaluate, outOfBudget, overBudget, type CelVariables } from '../cel-evaluation.ts';
+import { LazyVariables } from './variables.ts';
 
 /** A messageExpression cannot use the authorizer, directly or through a variable. */
 const withoutAuthorizer = (values: CelVariables): CelVariables =>

@@ -1,29 +1,29 @@
 // The MutatingAdmissionPolicy plugin. Mutates objects with CEL expressions that return an
 // ApplyConfiguration or a JSON Patch.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { CelError } from '../../cel/interpreter/values.js';
-import { celToJson } from '../../cel/schema/cel-to-json.js';
-import { ApiError, internalError } from '../../apimachinery/api-error.js';
-import { cloneJson } from '../../apimachinery/json/json.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { CelError } from '../../cel/interpreter/values.ts';
+import { celToJson } from '../../cel/schema/cel-to-json.ts';
+import { ApiError, internalError } from '../../apimachinery/api-error.ts';
+import { cloneJson } from '../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   parseApiVersion,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import { typeErrors } from '../../patch/managed-fields/type-errors.js';
-import { mergeValues } from '../../patch/managed-fields/merge-values.js';
-import { applyJsonPatch, isFailedTest } from '../../patch/json-patch.js';
-import type { Resource } from '../../kinds/resource.js';
-import { runIncrementally } from '../../../runtime/scheduler/yield.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { convertForAdmission } from '../conversion.js';
-import type { ReinvocationContext } from '../reinvocation.js';
-import { evaluateMatchConditions } from '../match-conditions.js';
-import { replaceFields, admissionForbidden } from '../plugin-helpers.js';
-import { rejectAtomicFields } from './atomic-fields.js';
+} from '../../apimachinery/kube-object.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import { typeErrors } from '../../patch/managed-fields/type-errors.ts';
+import { mergeValues } from '../../patch/managed-fields/merge-values.ts';
+import { applyJsonPatch, isFailedTest } from '../../patch/json-patch.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import { runIncrementally } from '../../../runtime/scheduler/yield.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { convertForAdmission } from '../conversion.ts';
+import type { ReinvocationContext } from '../reinvocation.ts';
+import { evaluateMatchConditions } from '../match-conditions.ts';
+import { replaceFields, admissionForbidden } from '../plugin-helpers.ts';
+import { rejectAtomicFields } from './atomic-fields.ts';
 import {
   listBoundPolicies,
   resolveInvocations,
@@ -36,11 +36,11 @@ import {
   type PolicySource,
   type Invocation,
   type PolicyDeps,
-} from './binding-dispatcher.js';
-import type { CelVariables } from '../cel-evaluation.js';
-import { PolicyEvaluation } from './evaluation.js';
-import type { PolicyConfigError } from './params.js';
-import type { MutatingPolicy, PolicyMutation } from './policy.js';
+} from './binding-dispatcher.ts';
+import type { CelVariables } from '../cel-evaluation.ts';
+import { PolicyEvaluation } from './evaluation.ts';
+import type { PolicyConfigError } from './params.ts';
+import type { MutatingPolicy, PolicyMutation } from './policy.ts';
 
 export interface MutatingPolicyDeps extends PolicySource<MutatingPolicy> {
   readonly policyDeps: PolicyDeps;

@@ -3,15 +3,15 @@ import {
   parseApiVersion,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import { getString } from '../../apimachinery/field-accessors.js';
-import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
-import type { Resource } from '../../kinds/resource.js';
-import { namespaceOf } from '../attributes.js';
-import type { AdmissionRequest } from '../chain.js';
-import type { Policy, PolicyBinding } from './policy.js';
+} from '../../apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.ts';
+import type { ResourceRegistry } from '../../kinds/resource-registry.ts';
+import { getString } from '../../apimachinery/field-accessors.ts';
+import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import { namespaceOf } from '../attributes.ts';
+import type { AdmissionRequest } from '../chain.ts';
+import type { Policy, PolicyBinding } from './policy.ts';
 
 export interface ParamLookup {
   readonly resources: ResourceRegistry;

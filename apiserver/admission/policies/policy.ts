@@ -1,8 +1,8 @@
 // Parses and compiles admission policies and their bindings. Each entry in a policy's `variables`
 // is a separate expression, which is evaluated lazily.
-import { types } from '../../cel/checker/types.js';
-import { resolveMutationType } from '../../cel/mutation-types.js';
-import { CompileBudget } from '../../cel/compile-budget.js';
+import { types } from '../../cel/checker/types.ts';
+import { resolveMutationType } from '../../cel/mutation-types.ts';
+import { CompileBudget } from '../../cel/compile-budget.ts';
 import {
   compileAuditAnnotation,
   compileMutation,
@@ -10,17 +10,17 @@ import {
   type PolicyExpressions,
   type PolicyVariable,
   type CompileResult,
-} from '../../cel/policy-expressions.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
+} from '../../cel/policy-expressions.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
 import {
   getObject,
   getObjects,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
-import { compileMatchConditions, type MatchCondition } from '../match-conditions.js';
-import { parseMatchCriteria, type MatchCriteria } from '../matching.js';
+} from '../../apimachinery/field-accessors.ts';
+import { compileMatchConditions, type MatchCondition } from '../match-conditions.ts';
+import { parseMatchCriteria, type MatchCriteria } from '../matching.ts';
 
 export interface PolicyRule {
   readonly expression: string;

@@ -1,13 +1,13 @@
 // The ValidatingAdmissionPolicy plugin. Evaluates the CEL validations of each bound policy.
 // Depending on the binding's validationActions, a failure denies the request, adds a warning or is
 // audited. The first denial is returned.
-import type { CelResult } from '../../cel/checker/declarations.js';
-import { CelError } from '../../cel/interpreter/values.js';
-import { ApiError } from '../../apimachinery/api-error.js';
-import { goRawJson } from '../../apimachinery/json/go-json.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { evaluateMatchConditions } from '../match-conditions.js';
-import { admissionForbidden } from '../plugin-helpers.js';
+import type { CelResult } from '../../cel/checker/declarations.ts';
+import { CelError } from '../../cel/interpreter/values.ts';
+import { ApiError } from '../../apimachinery/api-error.ts';
+import { goRawJson } from '../../apimachinery/json/go-json.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { evaluateMatchConditions } from '../match-conditions.ts';
+import { admissionForbidden } from '../plugin-helpers.ts';
 import {
   listBoundPolicies,
   resolveInvocations,
@@ -19,10 +19,10 @@ import {
   type BoundPolicy,
   type PolicySource,
   type PolicyDeps,
-} from './binding-dispatcher.js';
-import { outOfBudget, type CelVariables } from '../cel-evaluation.js';
-import { PolicyEvaluation } from './evaluation.js';
-import type { PolicyRule, ValidatingPolicy } from './policy.js';
+} from './binding-dispatcher.ts';
+import { outOfBudget, type CelVariables } from '../cel-evaluation.ts';
+import { PolicyEvaluation } from './evaluation.ts';
+import type { PolicyRule, ValidatingPolicy } from './policy.ts';
 
 export interface ValidatingPolicyDeps extends PolicySource<ValidatingPolicy> {
   readonly policyDeps: PolicyDeps;

@@ -1,16 +1,16 @@
 // The `variables` of an admission policy. Each is evaluated lazily and at most once.
-import type { CelResult } from '../../cel/checker/declarations.js';
-import type { Evaluation } from '../../cel/environment.js';
-import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { CelError, CelMap, type CelValue } from '../../cel/interpreter/values.js';
-import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
-import { chargeIteration, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import type { CelResult } from '../../cel/checker/declarations.ts';
+import type { Evaluation } from '../../cel/environment.ts';
+import type { PolicyVariable } from '../../cel/policy-expressions.ts';
+import { CelError, CelMap, type CelValue } from '../../cel/interpreter/values.ts';
+import { costPerTimeSlice } from '../../cel/interpreter/frame.ts';
+import { chargeIteration, yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
 import {
   runUntilComplete,
   overBudget,
   PendingResultError,
   type CelVariables,
-} from '../cel-evaluation.js';
+} from '../cel-evaluation.ts';
 
 /**
  * The maximum nesting of variable references. A deeper variable is evaluated separately first, and

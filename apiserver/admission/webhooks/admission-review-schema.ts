@@ -1,9 +1,9 @@
 // The schema of an AdmissionReview response. The server does not store this kind, so the generated
 // schemas lack it. A response that does not match is a failed call, reported with the decoder's
 // error message.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import type { Field, LeafKind, Type } from '../../apimachinery/compiled-type.js';
-import { findDecodeError } from '../../schema/decode-error.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import type { Field, LeafKind, Type } from '../../apimachinery/compiled-type.ts';
+import { findDecodeError } from '../../schema/decode-error.ts';
 
 const emptyType = { scalar: undefined, map: undefined, list: undefined } as const;
 const leaf = (kind: LeafKind, goType: string = kind): Type => ({

@@ -1,9 +1,9 @@
 // Encodes AdmissionReview requests and verifies the responses.
-import { WebhookDenialError, quote, type StatusDetails } from '../../apimachinery/api-error.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { jsonKind, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { checkResponseKind } from '../../webhook-client/response-kind.js';
-import { parseWebhookJson } from '../../webhook-client/response.js';
+import { WebhookDenialError, quote, type StatusDetails } from '../../apimachinery/api-error.ts';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { jsonKind, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { checkResponseKind } from '../../webhook-client/response-kind.ts';
+import { parseWebhookJson } from '../../webhook-client/response.ts';
 import {
   getObject,
   getObjects,
@@ -13,8 +13,8 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
-import { checkReviewSchema } from './admission-review-schema.js';
+} from '../../apimachinery/field-accessors.ts';
+import { checkReviewSchema } from './admission-review-schema.ts';
 
 const reviewKind = 'AdmissionReview';
 const reviewVersions = ['v1', 'v1beta1'];

@@ -1,10 +1,10 @@
 // The audit annotations that show what each webhook did. See
 // https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#mutating-webhook-auditing-annotations
-import { goRawJson, sortedKeys } from '../../apimachinery/json/go-json.js';
-import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
-import { validateQualifiedName } from '../../apimachinery/validation/names.js';
-import type { AdmissionRequest } from '../chain.js';
-import type { Webhook } from './configurations.js';
+import { goRawJson, sortedKeys } from '../../apimachinery/json/go-json.ts';
+import { isJsonObject, type Json } from '../../apimachinery/kube-object.ts';
+import { validateQualifiedName } from '../../apimachinery/validation/names.ts';
+import type { AdmissionRequest } from '../chain.ts';
+import type { Webhook } from './configurations.ts';
 
 /** Identifies one call in the keys of its annotations. */
 export interface CallPosition {

@@ -1,15 +1,15 @@
 // Parses mutating and validating webhook configurations and compiles their match conditions.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
 import {
   getObject,
   getObjects,
   getInt,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
-import { compileMatchConditions, type MatchCondition } from '../match-conditions.js';
-import { parseMatchCriteria, type MatchCriteria } from '../matching.js';
+} from '../../apimachinery/field-accessors.ts';
+import { compileMatchConditions, type MatchCondition } from '../match-conditions.ts';
+import { parseMatchCriteria, type MatchCriteria } from '../matching.ts';
 
 export interface Webhook {
   readonly name: string;

@@ -1,43 +1,43 @@
 // The MutatingAdmissionWebhook and ValidatingAdmissionWebhook plugins. Mutating webhooks are called
 // in sequence, each with the previous result. Validating webhooks are called in parallel with the
 // final object.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { type MaybePromise, andThen } from '../../../runtime/concurrency/maybe-promise.js';
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.js';
-import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { fairnessKey } from '../../apimachinery/user-info.js';
-import { applyJsonPatch } from '../../patch/json-patch.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { type MaybePromise, andThen } from '../../../runtime/concurrency/maybe-promise.ts';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.ts';
+import { cloneJson, equalJson } from '../../apimachinery/json/json.ts';
+import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { fairnessKey } from '../../apimachinery/user-info.ts';
+import { applyJsonPatch } from '../../patch/json-patch.ts';
 import {
   runIncrementally,
   largeObjectBytes,
   yieldToEventLoop,
-} from '../../../runtime/scheduler/yield.js';
-import type { Resource } from '../../kinds/resource.js';
-import { buildRequestAttributes } from '../attributes.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import { convertForAdmission, convertRequestObjects } from '../conversion.js';
-import type { ReinvocationContext } from '../reinvocation.js';
-import { buildCelVariables } from '../cel-evaluation.js';
-import { evaluateMatchConditions } from '../match-conditions.js';
+} from '../../../runtime/scheduler/yield.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import { buildRequestAttributes } from '../attributes.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.ts';
+import { convertForAdmission, convertRequestObjects } from '../conversion.ts';
+import type { ReinvocationContext } from '../reinvocation.ts';
+import { buildCelVariables } from '../cel-evaluation.ts';
+import { evaluateMatchConditions } from '../match-conditions.ts';
 import {
   matchesObjectSelector,
   isAdmissionConfigResource,
   matchesNamespaceSelector,
   matchedResource,
-} from '../matching.js';
-import type { ConfigurationCache } from '../configuration-cache.js';
-import { replaceFields } from '../plugin-helpers.js';
+} from '../matching.ts';
+import type { ConfigurationCache } from '../configuration-cache.ts';
+import { replaceFields } from '../plugin-helpers.ts';
 import {
   auditFailedOpen,
   auditMutation,
   auditPatch,
   auditResponse,
   type CallPosition,
-} from './audit-annotations.js';
-import { countsAsChange, isCustomScale } from './patch-effect.js';
-import type { Webhook } from './configurations.js';
+} from './audit-annotations.ts';
+import { countsAsChange, isCustomScale } from './patch-effect.ts';
+import type { Webhook } from './configurations.ts';
 import {
   webhookDenialError,
   readPatch,
@@ -46,15 +46,15 @@ import {
   encodeReview,
   selectReviewVersion,
   type AdmissionResponse,
-} from './admission-review.js';
-import { isResponseTooLarge, admissionExtraValues } from '../../webhook-client/response-limits.js';
-import { isQueueFull } from '../../webhook-client/queue-full.js';
-import type { WebhookClient } from '../../webhook-client/webhook-client.js';
+} from './admission-review.ts';
+import { isResponseTooLarge, admissionExtraValues } from '../../webhook-client/response-limits.ts';
+import { isQueueFull } from '../../webhook-client/queue-full.ts';
+import type { WebhookClient } from '../../webhook-client/webhook-client.ts';
 import {
   resolveWebhookEndpoint,
   SimulatedWebhookError,
   type ServiceLookup,
-} from '../../webhook-client/service-resolver.js';
+} from '../../webhook-client/service-resolver.ts';
 
 export interface WebhookPluginDeps {
   readonly mutating: ConfigurationCache<readonly Webhook[]>;

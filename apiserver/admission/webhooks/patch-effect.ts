@@ -1,8 +1,8 @@
 // Decides whether a webhook's patch counts as a change, and so reinvokes earlier webhooks, although
 // pruning and defaulting undo it. kube-apiserver compares the decoded result before it does either.
-import { equalJson, ownValue } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type KubeObject } from '../../apimachinery/kube-object.js';
-import type { AdmissionRequest } from '../chain.js';
+import { equalJson, ownValue } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type KubeObject } from '../../apimachinery/kube-object.ts';
+import type { AdmissionRequest } from '../chain.ts';
 
 interface AppliedPatch {
   readonly before: KubeObject;

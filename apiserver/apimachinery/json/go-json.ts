@@ -1,7 +1,7 @@
 // Prints JSON with the bytes of Go's encoding/json. Go controllers compare or hash embedded JSON
 // without parsing it, so the order of keys and the choice of escapes matter to them.
-import type { Json, JsonObject } from '../kube-object.js';
-import { compareUtf8, isInByteOrder } from '../utf8-compare.js';
+import type { Json, JsonObject } from '../kube-object.ts';
+import { compareUtf8, isInByteOrder } from '../utf8-compare.ts';
 
 /** Prints a value as Go prints maps: with sorted keys, and with `<`, `>` and `&` escaped. */
 export const goJson = (value: Json): string => print(value, sortedKeys);

@@ -1,7 +1,7 @@
 // Interns values that many objects share, such as the managed fields of similar Pods. They are
 // frozen and serialized only once.
-import { stringifyJson } from './json.js';
-import type { Json, JsonObject } from '../kube-object.js';
+import { stringifyJson } from './json.ts';
+import type { Json, JsonObject } from '../kube-object.ts';
 
 /** Keyed by identity, so a copy of an interned value is not interned. */
 const serialized = new WeakMap<JsonObject, string>();

@@ -3,13 +3,13 @@
 //
 // The traversals use `for...in`, in which V8 reads `object[key]` by position instead of looking the
 // key up. That is twice as fast as a loop over Object.keys.
-import { endOfString, setKey, JsonSyntaxError } from './util.js';
-import { JsonParser, type WholeFloat } from './parser.js';
-import type { Json, JsonObject } from '../kube-object.js';
-import { backslash, quote, space } from './char-codes.js';
+import { endOfString, setKey, JsonSyntaxError } from './util.ts';
+import { JsonParser, type WholeFloat } from './parser.ts';
+import type { Json, JsonObject } from '../kube-object.ts';
+import { backslash, quote, space } from './char-codes.ts';
 
-export { integerFromText, JsonSyntaxError, setKey } from './util.js';
-export type { WholeFloat } from './parser.js';
+export { integerFromText, JsonSyntaxError, setKey } from './util.ts';
+export type { WholeFloat } from './parser.ts';
 
 /** Deeper documents are rejected. The limit is far above any manifest and far below the stack's. */
 export const maxJsonDepth = 1000;

@@ -1,6 +1,6 @@
 // Marks values parsed from a large external response. Measuring such a value later would take as
 // long as one step of incremental work on it.
-import type { Json } from '../kube-object.js';
+import type { Json } from '../kube-object.ts';
 
 const largeValues = new WeakSet<object>();
 

@@ -1,10 +1,10 @@
 // Reads named members of a serialized object, and skips the bytes of all others. A selector or a
 // Table needs a few members of every object of a kind. Skipping is about twice as fast as parsing,
 // and takes almost no time for managedFields and for long strings without quotes.
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Json, JsonObject } from '../kube-object.js';
-import { parseTrustedJson, setKey } from './json.js';
-import { isKey, skipMember, skipValue } from './metadata-offsets.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Json, JsonObject } from '../kube-object.ts';
+import { parseTrustedJson, setKey } from './json.ts';
+import { isKey, skipMember, skipValue } from './metadata-offsets.ts';
 import {
   backslash,
   closeBrace,
@@ -14,7 +14,7 @@ import {
   openBrace,
   openBracket,
   quote,
-} from './char-codes.js';
+} from './char-codes.ts';
 
 /**
  * Says what is needed of each member: its whole value, only the keys of a map, or some of its own

@@ -1,6 +1,6 @@
 // Locates metadata in a serialized object without parsing it. Metadata informers and tables often
 // need nothing else, and managedFields can be half the object. The JSON must have no whitespace.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.ts';
 import {
   backslash,
   closeBrace,
@@ -11,7 +11,7 @@ import {
   openBrace,
   openBracket,
   quote,
-} from './char-codes.js';
+} from './char-codes.ts';
 
 const metadataKey = encodeUtf8('"metadata"');
 const managedFieldsKey = encodeUtf8('"managedFields"');

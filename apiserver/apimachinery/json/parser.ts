@@ -11,8 +11,8 @@ import {
   unexpectedCharacter,
   unexpectedEnd,
   integerFromText,
-} from './util.js';
-import type { Json, JsonObject } from '../kube-object.js';
+} from './util.ts';
+import type { Json, JsonObject } from '../kube-object.ts';
 import {
   backslash,
   closeBrace,
@@ -23,7 +23,7 @@ import {
   openBrace,
   openBracket,
   quote,
-} from './char-codes.js';
+} from './char-codes.ts';
 
 /**
  * Duplicates are limited in count and total length, because one path can be as long as the body.

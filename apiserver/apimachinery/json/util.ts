@@ -1,6 +1,6 @@
 // Low-level JSON helpers for object keys, syntax errors, integers and string escapes.
-import type { Json, JsonObject } from '../kube-object.js';
-import { backslash } from './char-codes.js';
+import type { Json, JsonObject } from '../kube-object.ts';
+import { backslash } from './char-codes.ts';
 
 /** Writes an own property whatever its name: plain assignment of `__proto__` would change the prototype. */
 export function setKey(target: JsonObject, key: string, value: Json): void {

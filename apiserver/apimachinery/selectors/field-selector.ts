@@ -1,9 +1,9 @@
 // Parses field selectors such as `metadata.name=a,spec.nodeName!=b`. There is no whitespace or set
 // syntax, and a backslash escapes delimiters in values. Errors match kube-apiserver's.
-import { badRequest } from '../api-error.js';
-import { compareUtf8 } from '../utf8-compare.js';
-import { createLabelMatcher } from './label-matcher.js';
-import { maxSelectorLength } from './label-selector-parser.js';
+import { badRequest } from '../api-error.ts';
+import { compareUtf8 } from '../utf8-compare.ts';
+import { createLabelMatcher } from './label-matcher.ts';
+import { maxSelectorLength } from './label-selector-parser.ts';
 
 export interface FieldRequirement {
   readonly path: string;

@@ -1,6 +1,6 @@
 // Compiles a selector into one rule per key, so that matching takes time proportional to the number
 // of labels or of distinct keys, whichever is smaller.
-import type { LabelRequirement } from './label-selector-parser.js';
+import type { LabelRequirement } from './label-selector-parser.ts';
 
 type StringMap = Readonly<Record<string, string>>;
 

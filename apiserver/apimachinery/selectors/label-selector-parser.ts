@@ -1,8 +1,8 @@
 // Parses label selectors such as `app=web,tier in (a,b),!old` with a state machine. `states` lists
 // each state's transitions and its error message, which matches kube-apiserver's.
-import { badRequest, quote, formatAggregate } from '../api-error.js';
-import { maxFieldErrors } from '../validation/field-error.js';
-import { validateLabelValue, validateQualifiedName } from '../validation/names.js';
+import { badRequest, quote, formatAggregate } from '../api-error.ts';
+import { maxFieldErrors } from '../validation/field-error.ts';
+import { validateLabelValue, validateQualifiedName } from '../validation/names.ts';
 
 export type LabelOperator = '=' | '!=' | 'in' | 'notin' | 'exists' | '!' | 'gt' | 'lt';
 

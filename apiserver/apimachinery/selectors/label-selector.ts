@@ -1,26 +1,26 @@
 // Builds label matchers from a query string or a LabelSelector object, and validates the latter.
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import { ownValue } from '../json/json.js';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { ownValue } from '../json/json.ts';
 import {
   required,
   invalid,
   maxFieldErrors,
   type FieldError,
   forbiddenField,
-} from '../validation/field-error.js';
-import { isJsonObject, stringOrEmpty, type Json } from '../kube-object.js';
-import { createLabelMatcher } from './label-matcher.js';
-import { validateLabelValue, validateQualifiedName } from '../validation/names.js';
+} from '../validation/field-error.ts';
+import { isJsonObject, stringOrEmpty, type Json } from '../kube-object.ts';
+import { createLabelMatcher } from './label-matcher.ts';
+import { validateLabelValue, validateQualifiedName } from '../validation/names.ts';
 import {
   parseRequirements,
   type SelectorOptions,
   type LabelOperator,
   type LabelRequirement,
-} from './label-selector-parser.js';
+} from './label-selector-parser.ts';
 
-export type { LabelOperator, LabelRequirement } from './label-selector-parser.js';
-import { validateLabels } from '../validation/object-meta.js';
-import { asStringMap } from '../field-accessors.js';
+export type { LabelOperator, LabelRequirement } from './label-selector-parser.ts';
+import { validateLabels } from '../validation/object-meta.ts';
+import { asStringMap } from '../field-accessors.ts';
 
 type Labels = Readonly<Record<string, string>> | undefined;
 

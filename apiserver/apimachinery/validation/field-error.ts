@@ -1,8 +1,8 @@
 // Field validation errors, worded like apimachinery's field.Error, and the 422 that lists them.
-import { ApiError, maxErrorCharacters, quote } from '../api-error.js';
-import { isNil } from '../field-accessors.js';
-import type { Json, JsonObject } from '../kube-object.js';
-import { compareUtf8 } from '../utf8-compare.js';
+import { ApiError, maxErrorCharacters, quote } from '../api-error.ts';
+import { isNil } from '../field-accessors.ts';
+import type { Json, JsonObject } from '../kube-object.ts';
+import { compareUtf8 } from '../utf8-compare.ts';
 
 /**
  * What a rule knows about an error beyond upstream's fields. No response has it. The diagnostics in

@@ -1,6 +1,6 @@
 // Validators for names, keys and values, with the published messages of apimachinery's
 // util/validation. Each returns a list of error messages, which is empty for valid input.
-import type { ErrorNotes } from './field-error.js';
+import type { ErrorNotes } from './field-error.ts';
 
 export interface NameCheck {
   (value: string): readonly string[];

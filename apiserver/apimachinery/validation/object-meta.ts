@@ -7,8 +7,8 @@ import {
   tooLong,
   maxFieldErrors,
   type FieldError,
-} from './field-error.js';
-import { parseApiVersion, type ObjectMeta, type OwnerReference } from '../kube-object.js';
+} from './field-error.ts';
+import { parseApiVersion, type ObjectMeta, type OwnerReference } from '../kube-object.ts';
 import {
   adviseName,
   checkName,
@@ -16,8 +16,8 @@ import {
   validateLabelValue,
   validateQualifiedName,
   type NameKind,
-} from './names.js';
-import { equalJson } from '../json/json.js';
+} from './names.ts';
+import { equalJson } from '../json/json.ts';
 
 export interface MetaRules {
   readonly namespaced: boolean;

@@ -2,11 +2,11 @@
 // merge keys in another order, and put no limit on the size that aliases expand to.
 import type * as JsYaml from 'js-yaml';
 import type { Event } from 'js-yaml';
-import { cloneJson, setKey } from '../json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../kube-object.js';
-import { isExcessive, type AliasExpansion } from './alias-limit.js';
-import { DocumentTooLargeError, LineCounter, YamlSyntaxError } from './syntax-error.js';
-import { resolveKey, resolveScalar } from './scalar.js';
+import { cloneJson, setKey } from '../json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../kube-object.ts';
+import { isExcessive, type AliasExpansion } from './alias-limit.ts';
+import { DocumentTooLargeError, LineCounter, YamlSyntaxError } from './syntax-error.ts';
+import { resolveKey, resolveScalar } from './scalar.ts';
 
 export interface YamlOptions {
   /** The line number that messages give to the first line of the text. The default is 1. */

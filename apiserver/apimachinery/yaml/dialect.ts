@@ -2,7 +2,7 @@
 // structure and differ on tokens. One pass over the tokens rewrites what only Kubernetes accepts
 // and rejects what only js-yaml accepts. Every token stays on its line.
 // package.json pins js-yaml, because a fix in it can change the result of an adaptation.
-import { columnAt, LineCounter, YamlSyntaxError } from './syntax-error.js';
+import { columnAt, LineCounter, YamlSyntaxError } from './syntax-error.ts';
 
 /** The offsets at which a replaced piece of text ends, before and after the rewriting. */
 export interface Rewrite {

@@ -1,6 +1,6 @@
 // Finds the line of a field in a YAML document, for error messages.
-import { SourceMap, type FieldPath } from './source-map.js';
-import { LineCounter, YamlSyntaxError } from './syntax-error.js';
+import { SourceMap, type FieldPath } from './source-map.ts';
+import { LineCounter, YamlSyntaxError } from './syntax-error.ts';
 
 export type { FieldPath };
 

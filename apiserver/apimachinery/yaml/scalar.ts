@@ -1,7 +1,7 @@
 // Resolves YAML scalars by the YAML 1.1 rules that Kubernetes uses: `yes` is true, `0777` is octal,
 // `1_000` is a number, and a date stays a string.
-import { integerFromText } from '../json/json.js';
-import type { Json } from '../kube-object.js';
+import { integerFromText } from '../json/json.ts';
+import type { Json } from '../kube-object.ts';
 
 const keywords = new Map<string, Json>();
 for (const word of ['', '~', 'null', 'Null', 'NULL']) keywords.set(word, null);

@@ -1,9 +1,9 @@
 // Finds where each key and value of a YAML or JSON document is written. It parses the document a
 // second time, so that a document without mistakes pays nothing for positions.
 import type { Event } from 'js-yaml';
-import { toYaml12, type Rewrite } from './dialect.js';
-import { resolveKey, resolveScalar } from './scalar.js';
-import { loadJsYaml, parseYamlEvents } from './yaml.js';
+import { toYaml12, type Rewrite } from './dialect.ts';
+import { resolveKey, resolveScalar } from './scalar.ts';
+import { loadJsYaml, parseYamlEvents } from './yaml.ts';
 
 /** The keys and list indexes from the root of a document to a value. */
 export type FieldPath = readonly (string | number)[];

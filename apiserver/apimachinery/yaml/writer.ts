@@ -1,7 +1,7 @@
 // Writes YAML in kubectl's style: block collections, two spaces per level, lists at the indentation
 // of their key. The output reads back as the same value in Kubernetes and in YAML 1.2 parsers.
-import type { Json } from '../kube-object.js';
-import { maxImplicitKeyLength } from './dialect.js';
+import type { Json } from '../kube-object.ts';
+import { maxImplicitKeyLength } from './dialect.ts';
 
 export interface YamlWriterOptions {
   /** Whether keys are sorted, which is the default, or keep their order. */

@@ -2,13 +2,13 @@
 // and builder.ts converts the parser's events to a JSON value.
 import { createRequire } from 'node:module';
 import type * as JsYaml from 'js-yaml';
-import { maxJsonDepth, JsonSyntaxError, parseJson } from '../json/json.js';
-import type { Json } from '../kube-object.js';
-import { YamlBuilder, type YamlOptions } from './builder.js';
-import { toYaml12 } from './dialect.js';
-import { YamlSyntaxError } from './syntax-error.js';
+import { maxJsonDepth, JsonSyntaxError, parseJson } from '../json/json.ts';
+import type { Json } from '../kube-object.ts';
+import { YamlBuilder, type YamlOptions } from './builder.ts';
+import { toYaml12 } from './dialect.ts';
+import { YamlSyntaxError } from './syntax-error.ts';
 
-export { YamlSyntaxError } from './syntax-error.js';
+export { YamlSyntaxError } from './syntax-error.ts';
 
 let jsYaml: typeof JsYaml | undefined;
 

@@ -3,16 +3,16 @@
 // kube-apiserver, Authorization schemes other than Bearer are ignored.
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { chainsToBundle, parsePemCertificates, presentedChainOf } from './certificate-chain.js';
-import { X509Authenticator, type Identity } from './x509.js';
-import type { DistinctHeaders, FrontProxy } from './request-header.js';
-import type { ServiceAccountTokens } from './service-account/token-authenticator.js';
-import type { TokenAuthenticator, AudienceAwareAuthenticator, TokenNotes } from './bearer-token.js';
-import { type ClientId, getClientAddress } from './client-address.js';
-import { offeredProtocols } from './websocket-token.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
+import { chainsToBundle, parsePemCertificates, presentedChainOf } from './certificate-chain.ts';
+import { X509Authenticator, type Identity } from './x509.ts';
+import type { DistinctHeaders, FrontProxy } from './request-header.ts';
+import type { ServiceAccountTokens } from './service-account/token-authenticator.ts';
+import type { TokenAuthenticator, AudienceAwareAuthenticator, TokenNotes } from './bearer-token.ts';
+import { type ClientId, getClientAddress } from './client-address.ts';
+import { offeredProtocols } from './websocket-token.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
 
 /** The result of authenticating a token, as reported in the status of a TokenReview. */
 export interface TokenReviewResult {

@@ -2,9 +2,9 @@
 // file has CSV lines of the form `token,user,uid,"group1,group2"`. Tokens are looked up by digest,
 // so that timing does not reveal them.
 import { hash } from 'node:crypto';
-import type { ClientId } from './client-address.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import { withAuthenticatedGroup } from './implied-groups.js';
+import type { ClientId } from './client-address.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import { withAuthenticatedGroup } from './implied-groups.ts';
 
 export interface TokenAuthenticator {
   /** Returns undefined if the token is unknown. */

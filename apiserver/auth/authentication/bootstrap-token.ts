@@ -2,12 +2,12 @@
 // has the format `ID.SECRET` and is stored in the Secret kube-system/bootstrap-token-ID. It is
 // valid until it expires or the Secret is deleted.
 import { timingSafeEqual } from 'node:crypto';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { parseTime } from '../../apimachinery/time.js';
-import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import type { FindObject } from './bound-object-lookup.js';
-import type { TokenAuthenticator } from './bearer-token.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
+import { parseTime } from '../../apimachinery/time.ts';
+import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.ts';
+import type { FindObject } from './bound-object-lookup.ts';
+import type { TokenAuthenticator } from './bearer-token.ts';
 
 const tokenPattern = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 export const bootstrapTokenType = 'bootstrap.kubernetes.io/token';

@@ -1,5 +1,5 @@
 // Lets token authenticators look up the objects that a token is bound to.
-import type { StoredEntry } from '../../storage/cache/entry.js';
+import type { StoredEntry } from '../../storage/cache/entry.ts';
 
 /** Finds a core/v1 object by `name` or `namespace/name`. Returns undefined if it does not exist. */
 export type FindObject = (

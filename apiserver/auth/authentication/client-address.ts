@@ -1,7 +1,7 @@
 // Derives the client's network and connection, which are the keys for fair queuing before
 // authentication.
 import type { Socket } from 'node:net';
-import { networkOf } from '../../../runtime/net/network-of.js';
+import { networkOf } from '../../../runtime/net/network-of.ts';
 
 export interface ClientId {
   readonly address: string;

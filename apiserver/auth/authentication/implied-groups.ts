@@ -3,13 +3,13 @@
 import {
   validateDns1123Label,
   validateDns1123Subdomain,
-} from '../../apimachinery/validation/names.js';
+} from '../../apimachinery/validation/names.ts';
 import {
   anonymous,
   authenticatedGroup,
   unauthenticatedGroup,
   type UserInfo,
-} from '../../apimachinery/user-info.js';
+} from '../../apimachinery/user-info.ts';
 
 /**
  * Adds the implied groups, so that every user is in system:authenticated or system:unauthenticated.

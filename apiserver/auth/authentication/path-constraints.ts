@@ -1,7 +1,7 @@
 // Checks the extensions and algorithms of a client's certification path (RFC 5280 §6.1), with the
 // rules of Go's x509.Certificate.Verify. A path with anything that is not checked here is refused.
 import type { X509Certificate } from 'node:crypto';
-import { loadAsn1 } from '../../pki/asn1.js';
+import { loadAsn1 } from '../../pki/asn1.ts';
 
 const basicConstraints = '2.5.29.19';
 const extendedKeyUsage = '2.5.29.37';

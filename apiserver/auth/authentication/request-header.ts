@@ -1,7 +1,7 @@
 // Request header authentication (--requestheader-*). A front proxy authenticates with a client
 // certificate and names the user in headers.
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import { withAuthenticatedGroup } from './implied-groups.js';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import { withAuthenticatedGroup } from './implied-groups.ts';
 
 export interface FrontProxyOptions {
   /** The common names that a proxy may have. An empty list allows any name. */

@@ -1,19 +1,19 @@
 // Webhook token authentication. Tokens that no other authenticator accepts are sent to a webhook in
 // a TokenReview. Positive and negative responses are cached, but failed calls are not.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { getObject, getBool, getString, getStrings } from '../../apimachinery/field-accessors.js';
-import { checkTypes, struct, stringFields, type Shape } from '../../apimachinery/config-file.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
-import { TtlCache } from '../../../runtime/collections/ttl-cache.js';
-import { checkResponseKind } from '../../webhook-client/response-kind.js';
-import { callWithRetry } from '../../webhook-client/retry.js';
-import type { WebhookClient, WebhookEndpoint } from '../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { ClientId } from './client-address.js';
-import { withAuthenticatedGroup } from './implied-groups.js';
-import type { AudienceAwareAuthenticator, TokenAuthResult } from './bearer-token.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { getObject, getBool, getString, getStrings } from '../../apimachinery/field-accessors.ts';
+import { checkTypes, struct, stringFields, type Shape } from '../../apimachinery/config-file.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.ts';
+import { TtlCache } from '../../../runtime/collections/ttl-cache.ts';
+import { checkResponseKind } from '../../webhook-client/response-kind.ts';
+import { callWithRetry } from '../../webhook-client/retry.ts';
+import type { WebhookClient, WebhookEndpoint } from '../../webhook-client/webhook-client.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { ClientId } from './client-address.ts';
+import { withAuthenticatedGroup } from './implied-groups.ts';
+import type { AudienceAwareAuthenticator, TokenAuthResult } from './bearer-token.ts';
 
 const timeoutMs = 30_000;
 const maxTokenLength = 64 * 1024;

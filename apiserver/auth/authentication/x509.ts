@@ -2,13 +2,13 @@
 // or the trust in its CA, and is rejected from then on.
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
-import type { TokenNotes } from './bearer-token.js';
-import { parsePemCertificates, chainsToBundle, presentedChainOf } from './certificate-chain.js';
-import { meetsPathConstraints } from './path-constraints.js';
-import type { FrontProxy } from './request-header.js';
-import { withAuthenticatedGroup } from './implied-groups.js';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import { subjectNames, type SubjectNames } from '../../pki/subject-names.ts';
+import type { TokenNotes } from './bearer-token.ts';
+import { parsePemCertificates, chainsToBundle, presentedChainOf } from './certificate-chain.ts';
+import { meetsPathConstraints } from './path-constraints.ts';
+import type { FrontProxy } from './request-header.ts';
+import { withAuthenticatedGroup } from './implied-groups.ts';
 
 export type CertificateIdentity = Identity | ProxyIdentity;
 

@@ -1,11 +1,11 @@
 // The ABAC authorizer. It reads --authorization-policy-file, which has one JSON policy per line,
 // once at startup. In legacy policies without an apiVersion, an omitted field matches everything.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { getObject, getBool, getString } from '../../apimachinery/field-accessors.js';
-import { checkTypes, type Shape, stringFields, struct } from '../../apimachinery/config-file.js';
-import { parseJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { getObject, getBool, getString } from '../../apimachinery/field-accessors.ts';
+import { checkTypes, type Shape, stringFields, struct } from '../../apimachinery/config-file.ts';
+import { parseJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.ts';
 import {
   type Attributes,
   type Decision,
@@ -13,9 +13,9 @@ import {
   type PolicyRule,
   allowed,
   emptyRule,
-} from './authorizer.js';
-import type { Mode } from './always-allow-deny.js';
-import { coversPath } from './rbac/policy-rule.js';
+} from './authorizer.ts';
+import type { Mode } from './always-allow-deny.ts';
+import { coversPath } from './rbac/policy-rule.ts';
 
 interface Policy {
   readonly user: string;

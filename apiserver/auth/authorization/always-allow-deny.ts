@@ -1,5 +1,5 @@
 // The AlwaysAllow and AlwaysDeny authorizers.
-import { unauthenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
+import { unauthenticatedGroup, type UserInfo } from '../../apimachinery/user-info.ts';
 import {
   isPublicPath,
   type Authorizer,
@@ -8,7 +8,7 @@ import {
   allowed,
   noOpinion,
   fullAuthority,
-} from './authorizer.js';
+} from './authorizer.ts';
 
 /** One entry of --authorization-mode. */
 export type Mode = Authorizer & RuleResolver;

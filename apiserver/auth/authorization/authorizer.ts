@@ -1,9 +1,9 @@
 // The Authorizer interface, shared by the authorization filter, impersonation, access reviews, CEL
 // expressions and the local client.
-import { ApiError, forbidden } from '../../apimachinery/api-error.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { LazySelectors } from './request-selectors.js';
-import { markDenied } from './denial.js';
+import { ApiError, forbidden } from '../../apimachinery/api-error.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { LazySelectors } from './request-selectors.ts';
+import { markDenied } from './denial.ts';
 
 /**
  * The request to authorize: a resource request, or a non-resource path if `resource` is undefined.

@@ -1,6 +1,6 @@
 // Remembers which permission a rejected request lacked. It can differ from the request's own verb
 // and resource: an apply of a missing object needs `create`, for example.
-import { qualifiedName, type ApiError } from '../../apimachinery/api-error.js';
+import { qualifiedName, type ApiError } from '../../apimachinery/api-error.ts';
 
 interface Target {
   readonly group: string;

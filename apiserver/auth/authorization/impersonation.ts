@@ -1,25 +1,25 @@
 // Authorizes impersonation. The `impersonate` verb grants all permissions of the target user.
 // Constrained impersonation (KEP-5284) requires two verbs: `impersonate:MODE` for the identity, and
 // `impersonate-on:MODE:VERB` for the action.
-import { ApiError } from '../../apimachinery/api-error.js';
+import { ApiError } from '../../apimachinery/api-error.ts';
 import {
   validateDns1123Subdomain,
   validateDomainPrefixedPath,
-} from '../../apimachinery/validation/names.js';
-import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
+} from '../../apimachinery/validation/names.ts';
+import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.ts';
 import {
   assertAuthorized,
   authorizationError,
   type Attributes,
   type Authorizer,
   type Decision,
-} from './authorizer.js';
+} from './authorizer.ts';
 import {
   serviceAccountNodeName,
   parseServiceAccountUsername,
   withImpliedGroups,
-} from '../authentication/implied-groups.js';
-import { nodesGroup } from './node/identity.js';
+} from '../authentication/implied-groups.ts';
+import { nodesGroup } from './node/identity.ts';
 
 /** One attribute of the impersonated identity. Each attribute is authorized separately. */
 interface IdentityAttribute {

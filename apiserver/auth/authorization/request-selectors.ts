@@ -1,14 +1,14 @@
 // The field and label selectors of a list, watch or deletecollection request, for authorizers that
 // use them, such as the Node authorizer. They are parsed lazily, so other authorizers pay nothing.
-import { validatePathSegment } from '../../apimachinery/validation/names.js';
+import { validatePathSegment } from '../../apimachinery/validation/names.ts';
 import {
   parseFieldSelector,
   type FieldRequirement,
-} from '../../apimachinery/selectors/field-selector.js';
+} from '../../apimachinery/selectors/field-selector.ts';
 import {
   parseRequirements,
   type LabelRequirement,
-} from '../../apimachinery/selectors/label-selector-parser.js';
+} from '../../apimachinery/selectors/label-selector-parser.ts';
 
 export interface RequestSelectors {
   readonly fields: readonly FieldRequirement[];

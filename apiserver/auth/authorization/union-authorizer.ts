@@ -1,11 +1,11 @@
 // The union authorizer for --authorization-mode. It calls the authorizers in order until one allows
 // or denies the request. Members of system:masters are always allowed, so that an administrator can
 // repair broken rules.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
-import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import type { MetricFamily } from '../../../runtime/metrics/metrics.js';
-import { type Attributes, type Decision, type ResolvedRules, allowed } from './authorizer.js';
-import type { Mode } from './always-allow-deny.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
+import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.ts';
+import type { MetricFamily } from '../../../runtime/metrics/metrics.ts';
+import { type Attributes, type Decision, type ResolvedRules, allowed } from './authorizer.ts';
+import type { Mode } from './always-allow-deny.ts';
 
 /** An authorizer with its configured type and name, which also label its metrics. */
 export interface NamedAuthorizer {

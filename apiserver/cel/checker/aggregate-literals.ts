@@ -1,9 +1,9 @@
 // Type-checks list, map and object literals.
-import type { Field, ListLiteral, MapLiteral, ObjectLiteral } from '../parser/ast.js';
-import type { CheckerContext } from './checker-context.js';
-import { stripLeadingDot } from './names.js';
-import { undeclaredReference, unwrapOptionalType } from './select.js';
-import { isDynOrAny, listOf, mapOf, optionalOf, types, type Type } from './types.js';
+import type { Field, ListLiteral, MapLiteral, ObjectLiteral } from '../parser/ast.ts';
+import type { CheckerContext } from './checker-context.ts';
+import { stripLeadingDot } from './names.ts';
+import { undeclaredReference, unwrapOptionalType } from './select.ts';
+import { isDynOrAny, listOf, mapOf, optionalOf, types, type Type } from './types.ts';
 
 export function checkList({ items, optional }: ListLiteral, context: CheckerContext): Type {
   const itemTypes = items.map((item, index) => {

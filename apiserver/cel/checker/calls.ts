@@ -1,10 +1,10 @@
 // Type-checks function calls by resolving their overloads.
-import type { Call, Expression } from '../parser/ast.js';
-import type { CheckerContext } from './checker-context.js';
-import { stripLeadingDot } from './names.js';
-import { resolveOverloads } from './overloads.js';
-import { selectFieldType, undeclaredReference } from './select.js';
-import { formatCelType, types, type Type } from './types.js';
+import type { Call, Expression } from '../parser/ast.ts';
+import type { CheckerContext } from './checker-context.ts';
+import { stripLeadingDot } from './names.ts';
+import { resolveOverloads } from './overloads.ts';
+import { selectFieldType, undeclaredReference } from './select.ts';
+import { formatCelType, types, type Type } from './types.ts';
 
 /** Operators with their own typing rules, which bypass overload resolution. */
 const specialOperators: ReadonlyMap<string, (call: Call, context: CheckerContext) => Type> =

@@ -1,11 +1,11 @@
 // Holds the state of one type check. The typing rules record types, overloads and errors here.
-import type { Expression } from '../parser/ast.js';
-import type { Environment, Overload } from './declarations.js';
-import { MacroExpansionLimit, expansionTooLargeIssue } from './macro-expansion-limit.js';
-import { Inference } from './inference.js';
-import { Scopes } from './scopes.js';
-import { formatCelType, types, type Type } from './types.js';
-import { maxReportedIssues, type CelIssue } from '../parser/source.js';
+import type { Expression } from '../parser/ast.ts';
+import type { Environment, Overload } from './declarations.ts';
+import { MacroExpansionLimit, expansionTooLargeIssue } from './macro-expansion-limit.ts';
+import { Inference } from './inference.ts';
+import { Scopes } from './scopes.ts';
+import { formatCelType, types, type Type } from './types.ts';
+import { maxReportedIssues, type CelIssue } from '../parser/source.ts';
 
 /**
  * Larger than the number reported, because an enclosing node's error is found after those of its

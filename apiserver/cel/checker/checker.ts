@@ -1,13 +1,13 @@
 // The CEL type checker. Assigns a type to every AST node and reports type errors. Each kind of node
 // has one typing rule; `Inference` solves for the types that are not declared.
-import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import type { Expression, Comprehension } from '../parser/ast.js';
-import { checkCall } from './calls.js';
-import { CheckerContext, type CheckedAst } from './checker-context.js';
-import type { Environment } from './declarations.js';
-import { checkList, checkMap, checkObject } from './aggregate-literals.js';
-import { checkIdentifier, checkSelect } from './select.js';
-import { type Type, isDynOrError, types } from './types.js';
+import { typeOfValue } from '../interpreter/runtime-type-check.ts';
+import type { Expression, Comprehension } from '../parser/ast.ts';
+import { checkCall } from './calls.ts';
+import { CheckerContext, type CheckedAst } from './checker-context.ts';
+import type { Environment } from './declarations.ts';
+import { checkList, checkMap, checkObject } from './aggregate-literals.ts';
+import { checkIdentifier, checkSelect } from './select.ts';
+import { type Type, isDynOrError, types } from './types.ts';
 
 export const typeCheck = (expression: Expression, environment: Environment): CheckedAst =>
   new CheckerContext(environment, checkNode).checkRoot(expression);

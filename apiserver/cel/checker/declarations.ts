@@ -1,8 +1,8 @@
 // Declarations of the variables, functions and type names that an expression may use. A library is
 // a table of functions; an environment combines libraries.
-import type { CelError, CelValue } from '../interpreter/values.js';
-import { parseSignature, type Signature } from './signature.js';
-import type { Type } from './types.js';
+import type { CelError, CelValue } from '../interpreter/values.ts';
+import { parseSignature, type Signature } from './signature.ts';
+import type { Type } from './types.ts';
 
 export type CelResult = CelValue | CelError;
 

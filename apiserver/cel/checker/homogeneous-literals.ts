@@ -1,10 +1,10 @@
 // Enforces homogeneous aggregate literals, as Kubernetes does: list items, map keys and map values
 // must each have a single type. The arguments of `format` are exempt.
-import { getAstChildren, type Expression } from '../parser/ast.js';
-import type { CelIssue } from '../parser/source.js';
-import type { CheckedAst } from './checker-context.js';
-import { isSameType } from './type-params.js';
-import { formatCelType, types, type Type } from './types.js';
+import { getAstChildren, type Expression } from '../parser/ast.ts';
+import type { CelIssue } from '../parser/source.ts';
+import type { CheckedAst } from './checker-context.ts';
+import { isSameType } from './type-params.ts';
+import { formatCelType, types, type Type } from './types.ts';
 
 interface LiteralElement {
   readonly expression: Expression;

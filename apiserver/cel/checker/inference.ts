@@ -2,8 +2,8 @@
 // parameters. A type variable is a type of kind `parameter`, compared by identity. Bindings go into
 // an undo log, so that those of an overload that fails to match are rolled back without copying the
 // rest.
-import { haveSameShape, haveSameConstructor, getTypeParams, mapTypeParams } from './type-params.js';
-import { abstractType, isDynOrError, isDynOrAny, types, type Type } from './types.js';
+import { haveSameShape, haveSameConstructor, getTypeParams, mapTypeParams } from './type-params.ts';
+import { abstractType, isDynOrError, isDynOrAny, types, type Type } from './types.ts';
 
 type TypeVariable = Extract<Type, { readonly kind: 'parameter' }>;
 

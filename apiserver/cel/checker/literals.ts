@@ -1,18 +1,18 @@
 // Rejects at compile time the literal arguments that would always fail to parse: durations,
 // timestamps, regular expressions and format strings.
-import { goPattern, PatternError } from '../../schema/regex/re2.js';
-import { validateFormatString } from '../library/string-format.js';
-import { CelError, type CelValue } from '../interpreter/values.js';
+import { goPattern, PatternError } from '../../schema/regex/re2.ts';
+import { validateFormatString } from '../library/string-format.ts';
+import { CelError, type CelValue } from '../interpreter/values.ts';
 import {
   nanosPerSecond,
   parseDuration,
   parseTimestamp,
   checkedTimestamp,
-} from '../interpreter/time-parsing.js';
-import { getAstChildren, type Call, type Expression } from '../parser/ast.js';
-import type { CelIssue } from '../parser/source.js';
-import type { CheckedAst } from './checker-context.js';
-import { types } from './types.js';
+} from '../interpreter/time-parsing.ts';
+import { getAstChildren, type Call, type Expression } from '../parser/ast.ts';
+import type { CelIssue } from '../parser/source.ts';
+import type { CheckedAst } from './checker-context.ts';
+import { types } from './types.ts';
 
 /** Returns the syntax error in a regular expression, or undefined if it is valid. */
 export function regexSyntaxError(pattern: string): string | undefined {

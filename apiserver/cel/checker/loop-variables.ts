@@ -1,5 +1,5 @@
 // Tracks the comprehension variables in scope, each with an associated value such as its type.
-import { stripLeadingDot } from './names.js';
+import { stripLeadingDot } from './names.ts';
 
 export class LoopVariables<T> {
   /** A stack of values per name, with the innermost last. */

@@ -1,7 +1,7 @@
 // Limits the size of an expression after macro expansion. `a.optMap(v, f)` uses `a` twice, so a
 // short expression can expand exponentially. Every pass after type checking relies on this limit.
-import { getAstChildren, type Expression } from '../parser/ast.js';
-import type { CelIssue } from '../parser/source.js';
+import { getAstChildren, type Expression } from '../parser/ast.ts';
+import type { CelIssue } from '../parser/source.ts';
 
 /**
  * The limit on repeated nodes. The longest allowed expression has about this many without macros.

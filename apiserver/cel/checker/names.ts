@@ -1,5 +1,5 @@
 // Helpers for CEL's qualified names, such as `a.b.c` and `.a`.
-import type { Expression } from '../parser/ast.js';
+import type { Expression } from '../parser/ast.ts';
 
 /** Strips the leading dot that makes a name bypass comprehension variables. */
 export const stripLeadingDot = (name: string): string =>

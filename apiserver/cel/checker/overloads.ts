@@ -1,8 +1,8 @@
 // Overload resolution: selects the overloads that match a call's argument types.
-import type { Overload } from './declarations.js';
-import type { Inference } from './inference.js';
-import { isSameType, mapTypeParams } from './type-params.js';
-import { types, type Type } from './types.js';
+import type { Overload } from './declarations.ts';
+import type { Inference } from './inference.ts';
+import { isSameType, mapTypeParams } from './type-params.ts';
+import { types, type Type } from './types.ts';
 
 export interface ResolvedOverloads {
   readonly overloads: readonly Overload[];

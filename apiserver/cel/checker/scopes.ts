@@ -1,9 +1,9 @@
 // Resolves names during type checking. Comprehension variables shadow other declarations.
-import type { Expression } from '../parser/ast.js';
-import type { Environment } from './declarations.js';
-import { LoopVariables } from './loop-variables.js';
-import { stripLeadingDot } from './names.js';
-import { typeOf, type Type } from './types.js';
+import type { Expression } from '../parser/ast.ts';
+import type { Environment } from './declarations.ts';
+import { LoopVariables } from './loop-variables.ts';
+import { stripLeadingDot } from './names.ts';
+import { typeOf, type Type } from './types.ts';
 
 /** No variable or type has a longer name, so a longer path must be a field selection. */
 const maxNameLength = 200;

@@ -1,8 +1,8 @@
 // Type-checks identifiers and field selections. `a.b.c` may also be a single qualified name.
-import type { Identifier, Select } from '../parser/ast.js';
-import type { CheckerContext } from './checker-context.js';
-import { stripLeadingDot } from './names.js';
-import { isDynOrError, optionalOf, types, type Type } from './types.js';
+import type { Identifier, Select } from '../parser/ast.ts';
+import type { CheckerContext } from './checker-context.ts';
+import { stripLeadingDot } from './names.ts';
+import { isDynOrError, optionalOf, types, type Type } from './types.ts';
 
 export const undeclaredReference = (name: string) => (): string =>
   `undeclared reference to '${name}' (in container '')`;

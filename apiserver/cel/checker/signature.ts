@@ -1,6 +1,6 @@
 // Parses overload signatures such as `string.(string) -> bool`. A single capital letter is a type
 // parameter.
-import { abstractType, listOf, mapOf, types, typeOf, type SimpleName, type Type } from './types.js';
+import { abstractType, listOf, mapOf, types, typeOf, type SimpleName, type Type } from './types.ts';
 
 export interface Signature {
   /** True for a receiver-style call, where the first parameter is the receiver. */

@@ -1,5 +1,5 @@
 // Generic access to the parameters of a type, for comparing and rebuilding types of any kind.
-import type { Type } from './types.js';
+import type { Type } from './types.ts';
 
 const none: readonly Type[] = [];
 

@@ -1,7 +1,7 @@
 // Static cost estimates for function calls, by overload ID. An overload without an entry costs 1.
 // `sizes` and `costs` have one range per argument. `rangeAt(sizes, 0)` is the size of the receiver,
 // or of the first argument if there is no receiver.
-import { listEstimators } from './list-costs.js';
+import { listEstimators } from './list-costs.ts';
 import {
   rangeAt,
   estimator,
@@ -16,8 +16,8 @@ import {
   type CallEstimate,
   type CallEstimator,
   type ArgEstimate,
-} from './helpers.js';
-import { add, exactly, multiply, scale, union, type SizeRange } from './size-range.js';
+} from './helpers.ts';
+import { add, exactly, multiply, scale, union, type SizeRange } from './size-range.ts';
 
 const perPatternCharacter = 0.25;
 const regexMatchCost = (sizes: readonly SizeRange[]): SizeRange =>

@@ -1,17 +1,17 @@
 // Estimates the worst-case cost of an expression without evaluating it. Kubernetes rejects CRDs
 // whose validation rules exceed the cost limit. A node's cost is derived from its children; a
 // comprehension costs its body times the size of its range.
-import { listCost, mapCost, objectCost, runtimeSize } from '../interpreter/costs.js';
-import type { Call, Expression, Comprehension, Select } from '../parser/ast.js';
-import type { CheckedAst } from '../checker/checker-context.js';
-import { estimateCall } from './call-costs.js';
-import type { CallEstimate, ArgEstimate } from './helpers.js';
-import { LoopVariables } from '../checker/loop-variables.js';
-import { sizeAt, stepFrom, type SchemaPath, type SchemaPathStep } from './schema-path.js';
-import { add, exactly, multiply, union, unbounded, type SizeRange } from './size-range.js';
-import { types, type Type } from '../checker/types.js';
-import type { CelValue } from '../interpreter/values.js';
-import { codePointLength } from '../interpreter/string-length.js';
+import { listCost, mapCost, objectCost, runtimeSize } from '../interpreter/costs.ts';
+import type { Call, Expression, Comprehension, Select } from '../parser/ast.ts';
+import type { CheckedAst } from '../checker/checker-context.ts';
+import { estimateCall } from './call-costs.ts';
+import type { CallEstimate, ArgEstimate } from './helpers.ts';
+import { LoopVariables } from '../checker/loop-variables.ts';
+import { sizeAt, stepFrom, type SchemaPath, type SchemaPathStep } from './schema-path.ts';
+import { add, exactly, multiply, union, unbounded, type SizeRange } from './size-range.ts';
+import { types, type Type } from '../checker/types.ts';
+import type { CelValue } from '../interpreter/values.ts';
+import { codePointLength } from '../interpreter/string-length.ts';
 
 /** Returns the cost range. `root` is the type of `self`, with the size limits from its schema. */
 export const estimateCost = (expression: Expression, checked: CheckedAst, root?: Type): SizeRange =>

@@ -1,6 +1,6 @@
 // Types and combinators from which the per-overload cost estimators are built.
-import { add, exactly, scale, type SizeRange } from './size-range.js';
-import type { Type } from '../checker/types.js';
+import { add, exactly, scale, type SizeRange } from './size-range.ts';
+import type { Type } from '../checker/types.ts';
 
 /** The estimate for one argument of a call. The receiver counts as the first argument. */
 export interface ArgEstimate {

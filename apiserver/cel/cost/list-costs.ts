@@ -1,5 +1,5 @@
 // Static cost estimates for functions that traverse or create lists.
-import { listCost } from '../interpreter/costs.js';
+import { listCost } from '../interpreter/costs.ts';
 import {
   rangeAt,
   estimator,
@@ -8,8 +8,8 @@ import {
   forOverloads,
   sameSize,
   type CallEstimator,
-} from './helpers.js';
-import { add, exactly, multiply, scale, unbounded, type SizeRange } from './size-range.js';
+} from './helpers.ts';
+import { add, exactly, multiply, scale, unbounded, type SizeRange } from './size-range.ts';
 
 /** Costs 1 per item, plus a traversal of each string or bytes item. */
 const listTraversal: CallEstimator = ({ costs, sizes, args: [list] }) => {

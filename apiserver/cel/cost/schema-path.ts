@@ -1,8 +1,8 @@
 // Tracks a value's position in the schema, which bounds its size. Kubernetes loses the path of a
 // function call's result, and any step from there leads to the root. This is reproduced here, so
 // some expressions are underestimated.
-import type { SizeRange } from './size-range.js';
-import type { Type } from '../checker/types.js';
+import type { SizeRange } from './size-range.ts';
+import type { Type } from '../checker/types.ts';
 
 /** A position in the schema. `type` is undefined if the path has left the schema. */
 export interface SchemaPath {

@@ -1,17 +1,17 @@
 // Compiles function calls. Short-circuiting operators are implemented here; all other functions
 // come from the libraries.
-import type { Implementation, Overload, CelResult } from '../checker/declarations.js';
-import { stripLeadingDot } from '../checker/names.js';
-import { isDynOrError } from '../checker/types.js';
-import type { Call, Expression } from '../parser/ast.js';
-import { ArrayList } from './collections.js';
-import { costsByFunction, costsByOverload, type CostFunction } from './costs.js';
-import { CelError, noSuchOverload, Optional, type CelValue } from './values.js';
-import { valueMatchesType } from './runtime-type-check.js';
-import { asNestedAttribute, foldConstant, isAttribute, isConstant } from './constant-folding.js';
-import { chargeTraversal, type Frame } from './frame.js';
-import type { CompileContext, Evaluator } from './compile-context.js';
-import { selectField } from './fields.js';
+import type { Implementation, Overload, CelResult } from '../checker/declarations.ts';
+import { stripLeadingDot } from '../checker/names.ts';
+import { isDynOrError } from '../checker/types.ts';
+import type { Call, Expression } from '../parser/ast.ts';
+import { ArrayList } from './collections.ts';
+import { costsByFunction, costsByOverload, type CostFunction } from './costs.ts';
+import { CelError, noSuchOverload, Optional, type CelValue } from './values.ts';
+import { valueMatchesType } from './runtime-type-check.ts';
+import { asNestedAttribute, foldConstant, isAttribute, isConstant } from './constant-folding.ts';
+import { chargeTraversal, type Frame } from './frame.ts';
+import type { CompileContext, Evaluator } from './compile-context.ts';
+import { selectField } from './fields.ts';
 
 /** Builds a short-circuiting operator from its unevaluated arguments. */
 type LazyOperator = (first: Evaluator, second: Evaluator, third: Evaluator) => Evaluator;

@@ -1,5 +1,5 @@
 // The list and map values that expressions create.
-import { CelMap, CelList, Uint, type CelValue } from './values.js';
+import { CelMap, CelList, Uint, type CelValue } from './values.ts';
 
 export class ArrayList extends CelList {
   readonly items: readonly CelValue[];

@@ -1,9 +1,9 @@
 // The closure that an AST node compiles to, and the context available while compiling it.
-import type { CheckedAst } from '../checker/checker-context.js';
-import type { Environment, CelResult } from '../checker/declarations.js';
-import type { Type } from '../checker/types.js';
-import type { Expression } from '../parser/ast.js';
-import type { Frame } from './frame.js';
+import type { CheckedAst } from '../checker/checker-context.ts';
+import type { Environment, CelResult } from '../checker/declarations.ts';
+import type { Type } from '../checker/types.ts';
+import type { Expression } from '../parser/ast.ts';
+import type { Frame } from './frame.ts';
 
 export type Evaluator = (frame: Frame) => CelResult;
 

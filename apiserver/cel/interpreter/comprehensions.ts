@@ -1,12 +1,12 @@
 // Compiles comprehensions. A list or map accumulator is mutated in place, which is safe because the
 // expression cannot observe it before the loop ends.
-import type { CelResult } from '../checker/declarations.js';
-import type { Call, Expression, Comprehension } from '../parser/ast.js';
-import { EntryMap, ArrayList, canonicalMapKey } from './collections.js';
-import { listCost } from './costs.js';
-import { CelError, noSuchOverload, CelMap, CelList, type CelValue } from './values.js';
-import { ResumeState, chargeTraversal, Paused, type Frame, type LoopState } from './frame.js';
-import type { CompileContext, Evaluator } from './compile-context.js';
+import type { CelResult } from '../checker/declarations.ts';
+import type { Call, Expression, Comprehension } from '../parser/ast.ts';
+import { EntryMap, ArrayList, canonicalMapKey } from './collections.ts';
+import { listCost } from './costs.ts';
+import { CelError, noSuchOverload, CelMap, CelList, type CelValue } from './values.ts';
+import { ResumeState, chargeTraversal, Paused, type Frame, type LoopState } from './frame.ts';
+import type { CompileContext, Evaluator } from './compile-context.ts';
 
 export function compileLoop(compiler: CompileContext, loop: Comprehension): Evaluator {
   const range = compiler.compile(loop.range);

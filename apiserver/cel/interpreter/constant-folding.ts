@@ -1,8 +1,8 @@
 // Reproduces the cost savings of cel-go's constant folding and attribute merging. Costs must match
 // exactly, so that a rule close to its limit has the same outcome as in kube-apiserver.
-import type { CelResult } from '../checker/declarations.js';
-import type { Expression } from '../parser/ast.js';
-import type { Evaluator } from './compile-context.js';
+import type { CelResult } from '../checker/declarations.ts';
+import type { Expression } from '../parser/ast.ts';
+import type { Evaluator } from './compile-context.ts';
 
 export const conversionFunctions: ReadonlySet<string> = new Set(
   'bool bytes double duration dyn int string timestamp uint'.split(' '),

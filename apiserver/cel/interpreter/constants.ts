@@ -1,14 +1,14 @@
 // Evaluates what cel-go evaluates when it builds a program: conversions of constants and constant
 // regular expressions. An error in one rejects the expression, even in an unreachable branch. Other
 // errors, such as `1 / 0`, occur at run time.
-import type { Environment, CelResult } from '../checker/declarations.js';
-import { regexSyntaxError } from '../checker/literals.js';
-import { runtimeTypeName } from '../checker/types.js';
-import { getAstChildren, type Call, type Expression } from '../parser/ast.js';
-import { ArrayList } from './collections.js';
-import { CelError, type CelValue } from './values.js';
-import { valueMatchesType, typeOfValue } from './runtime-type-check.js';
-import { conversionFunctions } from './constant-folding.js';
+import type { Environment, CelResult } from '../checker/declarations.ts';
+import { regexSyntaxError } from '../checker/literals.ts';
+import { runtimeTypeName } from '../checker/types.ts';
+import { getAstChildren, type Call, type Expression } from '../parser/ast.ts';
+import { ArrayList } from './collections.ts';
+import { CelError, type CelValue } from './values.ts';
+import { valueMatchesType, typeOfValue } from './runtime-type-check.ts';
+import { conversionFunctions } from './constant-folding.ts';
 
 const regexFunctions: ReadonlySet<string> = new Set(['find', 'findAll', 'matches']);
 

@@ -1,6 +1,6 @@
 // The runtime cost of calls, in cel-go's units. A call whose cost is independent of its arguments
 // costs 1.
-import { CelMap, OpaqueValue, CelList, type CelValue } from './values.js';
+import { CelMap, OpaqueValue, CelList, type CelValue } from './values.ts';
 
 export type CostFunction = (args: readonly CelValue[]) => number;
 

@@ -1,7 +1,7 @@
 // CEL equality and ordering. Numbers compare by value across int, uint and double; other values of
 // different types are never equal.
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import { runtimeTypeName } from '../checker/types.js';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { runtimeTypeName } from '../checker/types.ts';
 import {
   CelError,
   CelMap,
@@ -13,9 +13,9 @@ import {
   TypeValue,
   Uint,
   type CelValue,
-} from './values.js';
-import { chargeTraversal } from './frame.js';
-import { charsPerWorkUnit, isLatin1 } from './string-length.js';
+} from './values.ts';
+import { chargeTraversal } from './frame.ts';
+import { charsPerWorkUnit, isLatin1 } from './string-length.ts';
 
 /** The number of characters that V8 compares natively per unit of work. */
 const comparedCharsPerWorkUnit = 2000;

@@ -1,5 +1,5 @@
 // Field selection and `has()` on maps, objects and optional values.
-import type { CelResult } from '../checker/declarations.js';
+import type { CelResult } from '../checker/declarations.ts';
 import {
   CelError,
   noSuchKey,
@@ -8,7 +8,7 @@ import {
   optionalNone,
   Optional,
   type CelValue,
-} from './values.js';
+} from './values.ts';
 
 /** cel-go rejects a string index on a list before it attempts the lookup. */
 const stringIndexOnList = new CelError("unsupported index type 'string' in list");

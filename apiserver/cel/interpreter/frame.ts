@@ -1,7 +1,7 @@
 // Holds the state of one CEL evaluation: variable slots, accumulated cost and the point at which it
 // yields to the event loop. Expressions are limited by cost and work units, never by wall-clock
 // time.
-import type { CelResult } from '../checker/declarations.js';
+import type { CelResult } from '../checker/declarations.ts';
 
 /** Aborts the evaluation when the cost or work limit is exceeded. */
 export class CostLimitExceeded extends Error {

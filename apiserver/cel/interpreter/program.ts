@@ -1,13 +1,13 @@
 // Compiles a checked expression into a tree of closures. A program is compiled once, and each
 // evaluation passes it a new frame.
-import type { CheckedAst } from '../checker/checker-context.js';
-import type { Environment, CelResult } from '../checker/declarations.js';
-import { stripLeadingDot } from '../checker/names.js';
-import { types, type Type } from '../checker/types.js';
-import type { Expression, ObjectLiteral } from '../parser/ast.js';
-import { compileCall } from './calls.js';
-import { EntryMap, ArrayList, canonicalMapKey } from './collections.js';
-import { listCost, mapCost, objectCost } from './costs.js';
+import type { CheckedAst } from '../checker/checker-context.ts';
+import type { Environment, CelResult } from '../checker/declarations.ts';
+import { stripLeadingDot } from '../checker/names.ts';
+import { types, type Type } from '../checker/types.ts';
+import type { Expression, ObjectLiteral } from '../parser/ast.ts';
+import { compileCall } from './calls.ts';
+import { EntryMap, ArrayList, canonicalMapKey } from './collections.ts';
+import { listCost, mapCost, objectCost } from './costs.ts';
 import {
   CelError,
   noSuchOverload,
@@ -15,12 +15,12 @@ import {
   TypeValue,
   ObjectValue,
   type CelValue,
-} from './values.js';
-import { Paused } from './frame.js';
-import type { CompileContext, Evaluator } from './compile-context.js';
-import { foldConstant, isAttribute, isConstant } from './constant-folding.js';
-import { selectField, hasField } from './fields.js';
-import { compileLoop } from './comprehensions.js';
+} from './values.ts';
+import { Paused } from './frame.ts';
+import type { CompileContext, Evaluator } from './compile-context.ts';
+import { foldConstant, isAttribute, isConstant } from './constant-folding.ts';
+import { selectField, hasField } from './fields.ts';
+import { compileLoop } from './comprehensions.ts';
 
 export interface EvaluationResult {
   readonly result: CelResult;

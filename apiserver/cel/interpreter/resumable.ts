@@ -2,9 +2,9 @@
 // program, which saves no state. A longer one restarts with the resumable program, which caches
 // call results and loop progress so that it can pause after any of them. This works because
 // expressions have no side effects, and the work between calls is cheap to repeat.
-import type { EvaluationResult, Program } from './program.js';
-import { Frame, ResumeState, Paused } from './frame.js';
-import type { CelResult } from '../checker/declarations.js';
+import type { EvaluationResult, Program } from './program.ts';
+import { Frame, ResumeState, Paused } from './frame.ts';
+import type { CelResult } from '../checker/declarations.ts';
 
 export class ResumableEvaluation {
   readonly #program: Program;

@@ -1,5 +1,5 @@
 // Runtime type checks, used to select an overload when argument types are dynamic.
-import { runtimeTypeName, types, type Type } from '../checker/types.js';
+import { runtimeTypeName, types, type Type } from '../checker/types.ts';
 import {
   CelMap,
   Duration,
@@ -10,7 +10,7 @@ import {
   TypeValue,
   Uint,
   type CelValue,
-} from './values.js';
+} from './values.ts';
 
 export function typeOfValue(value: CelValue): Type {
   switch (typeof value) {

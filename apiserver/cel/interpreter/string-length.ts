@@ -1,7 +1,7 @@
 // Counts a string's code points, which is its size in CEL. V8 stores Latin-1 strings as single
 // bytes, so they are recognized in constant time. Other strings need a scan that CEL's cost model
 // ignores, so it is charged as work.
-import { chargeTraversal } from './frame.js';
+import { chargeTraversal } from './frame.ts';
 
 const nonLatin1 = /[\u0100-\uffff]/;
 /** The number of characters that JavaScript code scans per unit of work. */

@@ -1,8 +1,8 @@
 // Parses and formats timestamps and durations with nanosecond precision. Timestamps span the years
 // 1 to 9999, and durations about 292 years.
-import { parseGoDurationNanos } from '../../apimachinery/duration.js';
-import { parseTime } from '../../apimachinery/time.js';
-import { CelError, Duration, Timestamp, maxInt64, minInt64 } from './values.js';
+import { parseGoDurationNanos } from '../../apimachinery/duration.ts';
+import { parseTime } from '../../apimachinery/time.ts';
+import { CelError, Duration, Timestamp, maxInt64, minInt64 } from './values.ts';
 
 export const nanosPerSecond = 1_000_000_000n;
 const minTimestampNanos = -62_135_596_800n * nanosPerSecond;

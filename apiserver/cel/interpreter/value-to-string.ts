@@ -1,7 +1,7 @@
 // Converts CEL values to strings.
-import { runtimeTypeName } from '../checker/types.js';
-import { durationToString, timestampToString } from './time-parsing.js';
-import { Duration, Timestamp, TypeValue, Uint, type CelValue } from './values.js';
+import { runtimeTypeName } from '../checker/types.ts';
+import { durationToString, timestampToString } from './time-parsing.ts';
+import { Duration, Timestamp, TypeValue, Uint, type CelValue } from './values.ts';
 
 export function valueToString(value: CelValue): string {
   if (value instanceof Uint) return String(value.value);

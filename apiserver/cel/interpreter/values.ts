@@ -1,6 +1,6 @@
 // The runtime representation of CEL values. An int is a bigint and a double is a number. Lists and
 // maps are abstract, so that API objects can be read without being copied.
-import type { Type } from '../checker/types.js';
+import type { Type } from '../checker/types.ts';
 
 export class Uint {
   readonly value: bigint;

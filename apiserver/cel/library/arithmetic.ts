@@ -5,9 +5,9 @@ import {
   type Overload,
   type CelResult,
   declareOnly,
-} from '../checker/declarations.js';
-import { concatLists } from '../interpreter/collections.js';
-import { celCompare, celEquals, type Ordered } from '../interpreter/equality.js';
+} from '../checker/declarations.ts';
+import { concatLists } from '../interpreter/collections.ts';
+import { celCompare, celEquals, type Ordered } from '../interpreter/equality.ts';
 import {
   CelError,
   type Uint,
@@ -18,9 +18,9 @@ import {
   type Timestamp,
   type CelValue,
   checkedUint,
-} from '../interpreter/values.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { checkedDuration, checkedTimestamp } from '../interpreter/time-parsing.js';
+} from '../interpreter/values.ts';
+import { chargeTraversal } from '../interpreter/frame.ts';
+import { checkedDuration, checkedTimestamp } from '../interpreter/time-parsing.ts';
 
 type IntegerOp = (a: bigint, b: bigint) => bigint;
 

@@ -1,14 +1,14 @@
 // The Kubernetes CEL library for authorization checks, such as
 // `authorizer.group('apps').resource('deployments').check('create').allowed()`.
-import { parseFieldSelector } from '../../apimachinery/selectors/field-selector.js';
-import { parseLabelSelector } from '../../apimachinery/selectors/label-selector.js';
+import { parseFieldSelector } from '../../apimachinery/selectors/field-selector.ts';
+import { parseLabelSelector } from '../../apimachinery/selectors/label-selector.ts';
 import {
   validateDns1123Label,
   validateDns1123Subdomain,
-} from '../../apimachinery/validation/names.js';
-import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { abstractType } from '../checker/types.js';
-import { CelError, OpaqueValue } from '../interpreter/values.js';
+} from '../../apimachinery/validation/names.ts';
+import { overload, type Library, type CelResult } from '../checker/declarations.ts';
+import { abstractType } from '../checker/types.ts';
+import { CelError, OpaqueValue } from '../interpreter/values.ts';
 
 export interface CelAuthorizationRequest {
   readonly verb: string;

@@ -1,12 +1,12 @@
 // The type conversion functions and `size`.
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
 import {
   overload,
   type Implementation,
   type Library,
   type Overload,
   type CelResult,
-} from '../checker/declarations.js';
+} from '../checker/declarations.ts';
 import {
   CelError,
   TypeValue,
@@ -20,11 +20,11 @@ import {
   type Timestamp,
   type CelValue,
   checkedUint,
-} from '../interpreter/values.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import { doubleToString } from '../interpreter/value-to-string.js';
-import { codePointLength } from '../interpreter/string-length.js';
+} from '../interpreter/values.ts';
+import { chargeTraversal } from '../interpreter/frame.ts';
+import { typeOfValue } from '../interpreter/runtime-type-check.ts';
+import { doubleToString } from '../interpreter/value-to-string.ts';
+import { codePointLength } from '../interpreter/string-length.ts';
 import {
   nanosPerSecond,
   parseDuration,
@@ -33,7 +33,7 @@ import {
   timestampToString,
   splitNanos,
   checkedTimestamp,
-} from '../interpreter/time-parsing.js';
+} from '../interpreter/time-parsing.ts';
 
 const identity = (value: CelValue): CelResult => value;
 /**

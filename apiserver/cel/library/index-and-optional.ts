@@ -1,6 +1,6 @@
 // The index operators for lists and maps, and the library of optional values.
-import { overload, type Library, type CelResult, declareOnly } from '../checker/declarations.js';
-import { ArrayList } from '../interpreter/collections.js';
+import { overload, type Library, type CelResult, declareOnly } from '../checker/declarations.ts';
+import { ArrayList } from '../interpreter/collections.ts';
 import {
   CelError,
   noSuchKey,
@@ -13,8 +13,8 @@ import {
   Timestamp,
   Uint,
   type CelValue,
-} from '../interpreter/values.js';
-import { valueToString } from '../interpreter/value-to-string.js';
+} from '../interpreter/values.ts';
+import { valueToString } from '../interpreter/value-to-string.ts';
 
 /** Converts an int, uint or integral double to an index. Returns undefined for other values. */
 export function toListIndex(value: CelValue): number | undefined {

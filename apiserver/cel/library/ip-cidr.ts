@@ -7,10 +7,10 @@ import {
   parseIp,
   type Cidr,
   type IpAddress,
-} from '../../apimachinery/ip.js';
-import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { abstractType } from '../checker/types.js';
-import { CelError, OpaqueValue } from '../interpreter/values.js';
+} from '../../apimachinery/ip.ts';
+import { overload, type Library, type CelResult } from '../checker/declarations.ts';
+import { abstractType } from '../checker/types.ts';
+import { CelError, OpaqueValue } from '../interpreter/values.ts';
 
 export class IpValue extends OpaqueValue {
   readonly type = abstractType('net.IP');

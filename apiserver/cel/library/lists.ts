@@ -1,7 +1,7 @@
 // The Kubernetes CEL list library, and cel-go's list and set extensions.
-import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
-import { ArrayList } from '../interpreter/collections.js';
-import { celCompare, celEquals, type Ordered } from '../interpreter/equality.js';
+import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.ts';
+import { ArrayList } from '../interpreter/collections.ts';
+import { celCompare, celEquals, type Ordered } from '../interpreter/equality.ts';
 import {
   CelError,
   Duration,
@@ -10,10 +10,10 @@ import {
   checkedInt,
   type CelValue,
   checkedUint,
-} from '../interpreter/values.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { checkListSize } from '../interpreter/limits.js';
-import { checkedDuration } from '../interpreter/time-parsing.js';
+} from '../interpreter/values.ts';
+import { chargeTraversal } from '../interpreter/frame.ts';
+import { checkListSize } from '../interpreter/limits.ts';
+import { checkedDuration } from '../interpreter/time-parsing.ts';
 
 const orderedTypes = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'];
 

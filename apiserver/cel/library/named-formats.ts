@@ -5,13 +5,13 @@ import {
   validateLabelValue,
   validateQualifiedName,
   type NameKind,
-} from '../../apimachinery/validation/names.js';
-import { formatCheck } from '../../schema/structural/value-validation/formats.js';
-import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { abstractType } from '../checker/types.js';
-import { ArrayList } from '../interpreter/collections.js';
-import { OpaqueValue, optionalNone, Optional } from '../interpreter/values.js';
-import { readUrl } from '../../apimachinery/go-url.js';
+} from '../../apimachinery/validation/names.ts';
+import { formatCheck } from '../../schema/structural/value-validation/formats.ts';
+import { overload, type Library, type CelResult } from '../checker/declarations.ts';
+import { abstractType } from '../checker/types.ts';
+import { ArrayList } from '../interpreter/collections.ts';
+import { OpaqueValue, optionalNone, Optional } from '../interpreter/values.ts';
+import { readUrl } from '../../apimachinery/go-url.ts';
 
 type Check = (text: string) => readonly string[];
 

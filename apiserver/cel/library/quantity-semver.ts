@@ -1,5 +1,5 @@
 // The Kubernetes CEL libraries for resource quantities and semantic versions.
-import { compareAscending } from '../../../runtime/collections/compare.js';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
 import {
   addQuantities,
   compareQuantities,
@@ -9,10 +9,10 @@ import {
   quantityValue,
   subtractQuantities,
   type Quantity,
-} from '../../apimachinery/quantity.js';
-import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
-import { abstractType } from '../checker/types.js';
-import { CelError, OpaqueValue, maxInt64, minInt64 } from '../interpreter/values.js';
+} from '../../apimachinery/quantity.ts';
+import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.ts';
+import { abstractType } from '../checker/types.ts';
+import { CelError, OpaqueValue, maxInt64, minInt64 } from '../interpreter/values.ts';
 
 class QuantityValue extends OpaqueValue {
   readonly type = abstractType('kubernetes.Quantity');

@@ -1,10 +1,10 @@
 // The Kubernetes CEL regex library: `find` and `findAll`.
-import { goPattern, PatternError } from '../../schema/regex/re2.js';
-import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { ArrayList } from '../interpreter/collections.js';
-import { CelError } from '../interpreter/values.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { regexTooExpensive } from './strings-core.js';
+import { goPattern, PatternError } from '../../schema/regex/re2.ts';
+import { overload, type Library, type CelResult } from '../checker/declarations.ts';
+import { ArrayList } from '../interpreter/collections.ts';
+import { CelError } from '../interpreter/values.ts';
+import { chargeTraversal } from '../interpreter/frame.ts';
+import { regexTooExpensive } from './strings-core.ts';
 
 function search(text: string, pattern: string, limit: number): readonly string[] | CelError {
   try {

@@ -1,6 +1,6 @@
 // Formats values for `string.format`. As in Kubernetes, numbers use the English locale (`1,234.50`
 // and `1.5×10⁰³`), and values inside a list or map are written as CEL literals.
-import { runtimeTypeName } from '../checker/types.js';
+import { runtimeTypeName } from '../checker/types.ts';
 import {
   CelError,
   CelMap,
@@ -8,11 +8,11 @@ import {
   CelList,
   Timestamp,
   type CelValue,
-} from '../interpreter/values.js';
-import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { checkStringLength } from '../interpreter/limits.js';
-import { doubleToString, valueToString } from '../interpreter/value-to-string.js';
+} from '../interpreter/values.ts';
+import { typeOfValue } from '../interpreter/runtime-type-check.ts';
+import { chargeTraversal } from '../interpreter/frame.ts';
+import { checkStringLength } from '../interpreter/limits.ts';
+import { doubleToString, valueToString } from '../interpreter/value-to-string.ts';
 
 export type FormatResult = string | CelError;
 

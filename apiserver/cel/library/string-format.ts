@@ -1,15 +1,15 @@
 // Implements `string.format`, as in `"%s is %.2f".format([…])`, and its compile-time validation.
-import { ownValue } from '../../apimachinery/json/json.js';
-import { runtimeTypeName, type Type } from '../checker/types.js';
-import { CelError, Uint, type CelValue } from '../interpreter/values.js';
-import { typeOfValue } from '../interpreter/runtime-type-check.js';
-import { checkStringLength } from '../interpreter/limits.js';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import { runtimeTypeName, type Type } from '../checker/types.ts';
+import { CelError, Uint, type CelValue } from '../interpreter/values.ts';
+import { typeOfValue } from '../interpreter/runtime-type-check.ts';
+import { checkStringLength } from '../interpreter/limits.ts';
 import {
   formatFixed,
   formatScientific,
   formatAsString,
   type FormatResult,
-} from './string-format-values.js';
+} from './string-format-values.ts';
 
 const clausePattern = /%(?:\.(\d+))?([^]?)/g;
 const maxPrecision = 100;

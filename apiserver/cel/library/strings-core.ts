@@ -1,8 +1,8 @@
 // The string functions of the CEL standard library.
-import { goPattern, PatternError } from '../../schema/regex/re2.js';
-import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { CelError } from '../interpreter/values.js';
-import { indexOfSubstring } from './substring-search.js';
+import { goPattern, PatternError } from '../../schema/regex/re2.ts';
+import { overload, type Library, type CelResult } from '../checker/declarations.ts';
+import { CelError } from '../interpreter/values.ts';
+import { indexOfSubstring } from './substring-search.ts';
 
 export const regexTooExpensive = new CelError('regular expression is too expensive for this input');
 

@@ -1,12 +1,12 @@
 // cel-go's string extensions. Indexes count code points; strings without surrogate pairs take a
 // fast path.
-import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { ArrayList } from '../interpreter/collections.js';
-import { CelError, type CelList } from '../interpreter/values.js';
-import { checkStringLength, checkListSize } from '../interpreter/limits.js';
-import { codePointLength } from '../interpreter/string-length.js';
-import { formatString } from './string-format.js';
-import { indexOfSubstring, lastIndexOfSubstring, splitBySubstring } from './substring-search.js';
+import { overload, type Library, type CelResult } from '../checker/declarations.ts';
+import { ArrayList } from '../interpreter/collections.ts';
+import { CelError, type CelList } from '../interpreter/values.ts';
+import { checkStringLength, checkListSize } from '../interpreter/limits.ts';
+import { codePointLength } from '../interpreter/string-length.ts';
+import { formatString } from './string-format.ts';
+import { indexOfSubstring, lastIndexOfSubstring, splitBySubstring } from './substring-search.ts';
 
 const outOfRange = (index: bigint): CelError => new CelError(`index out of range: ${index}`);
 

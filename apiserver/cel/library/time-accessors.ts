@@ -1,8 +1,8 @@
 // Accessors for the components of timestamps and durations. A time zone is an IANA name or an
 // offset such as `+02:00`, and defaults to UTC.
-import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
-import { CelError, type Duration, type Timestamp } from '../interpreter/values.js';
-import { splitNanos } from '../interpreter/time-parsing.js';
+import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.ts';
+import { CelError, type Duration, type Timestamp } from '../interpreter/values.ts';
+import { splitNanos } from '../interpreter/time-parsing.ts';
 
 /** Returns the zone's offset in minutes east of UTC, or undefined if the zone is unknown. */
 function zoneOffsetMinutes(zone: string, ms: number): number | undefined {

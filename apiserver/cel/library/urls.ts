@@ -1,11 +1,11 @@
 // The Kubernetes CEL library for URLs.
-import { overload, type Library, type CelResult } from '../checker/declarations.js';
-import { abstractType } from '../checker/types.js';
-import { EntryMap, ArrayList } from '../interpreter/collections.js';
-import { CelError, OpaqueValue, type CelValue } from '../interpreter/values.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { charsPerWorkUnit } from '../interpreter/string-length.js';
-import { readUrl, type UrlParts } from '../../apimachinery/go-url.js';
+import { overload, type Library, type CelResult } from '../checker/declarations.ts';
+import { abstractType } from '../checker/types.ts';
+import { EntryMap, ArrayList } from '../interpreter/collections.ts';
+import { CelError, OpaqueValue, type CelValue } from '../interpreter/values.ts';
+import { chargeTraversal } from '../interpreter/frame.ts';
+import { charsPerWorkUnit } from '../interpreter/string-length.ts';
+import { readUrl, type UrlParts } from '../../apimachinery/go-url.ts';
 
 class UrlValue extends OpaqueValue {
   readonly type = abstractType('kubernetes.URL');

@@ -1,5 +1,5 @@
 // The CEL abstract syntax tree, after macros have been expanded to comprehensions.
-import type { CelValue } from '../interpreter/values.js';
+import type { CelValue } from '../interpreter/values.ts';
 
 interface Positioned {
   /** The code point offset at which errors in this node are reported. */

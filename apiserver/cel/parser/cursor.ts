@@ -1,6 +1,6 @@
 // The parser's position in the token stream. Error messages match those of cel-go's ANTLR parser.
-import { tokenize, type Token } from './lexer.js';
-import type { CelIssue, Source } from './source.js';
+import { tokenize, type Token } from './lexer.ts';
+import type { CelIssue, Source } from './source.ts';
 
 /** Thrown after an unrecoverable syntax error has been recorded. */
 export class ParseAborted extends Error {}

@@ -1,5 +1,5 @@
 // The CEL lexer. Like cel-go's ANTLR lexer, it reports and skips unrecognized input.
-import type { CelIssue, Source } from './source.js';
+import type { CelIssue, Source } from './source.ts';
 
 export type TokenType =
   | 'int'

@@ -1,7 +1,7 @@
 // Parses literals: checks the range of numbers, and unquotes and unescapes strings and bytes.
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import { Uint, maxInt64, minInt64, maxUint64, type CelValue } from '../interpreter/values.js';
-import type { Token } from './lexer.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { Uint, maxInt64, minInt64, maxUint64, type CelValue } from '../interpreter/values.ts';
+import type { Token } from './lexer.ts';
 
 /** The parsed value, or an error message. */
 export type LiteralResult = { readonly value: CelValue } | string;

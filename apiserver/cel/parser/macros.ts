@@ -1,6 +1,6 @@
 // Expands CEL macros at parse time, mostly into comprehensions. The expansions match cel-go's,
 // because costs and error messages depend on them.
-import type { Call, Expression, Identifier, Comprehension, Select } from './ast.js';
+import type { Call, Expression, Identifier, Comprehension, Select } from './ast.ts';
 
 /** An error in a macro call, positioned at the offending argument. */
 export interface MacroIssue {

@@ -1,10 +1,10 @@
 // A recursive descent parser for CEL. Error messages match cel-go's. Parsing stops at the first
 // unrecoverable error.
-import type { Expression } from './ast.js';
-import { Cursor, ParseAborted } from './cursor.js';
-import { PrimaryParser } from './primary-parser.js';
-import type { CelIssue, Source } from './source.js';
-import type { MacroOptions } from './macros.js';
+import type { Expression } from './ast.ts';
+import { Cursor, ParseAborted } from './cursor.ts';
+import { PrimaryParser } from './primary-parser.ts';
+import type { CelIssue, Source } from './source.ts';
+import type { MacroOptions } from './macros.ts';
 
 export interface ParserLimits {
   readonly maxDepth: number;

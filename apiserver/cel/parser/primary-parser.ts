@@ -1,9 +1,9 @@
 // Parses primary expressions: literals, identifiers, calls, lists, maps and objects.
-import type { Cursor } from './cursor.js';
-import type { Entry, Expression, Field } from './ast.js';
-import type { Token } from './lexer.js';
-import { readNumber, readStringLiteral, type LiteralResult } from './literals.js';
-import { expandMacro, type MacroOptions } from './macros.js';
+import type { Cursor } from './cursor.ts';
+import type { Entry, Expression, Field } from './ast.ts';
+import type { Token } from './lexer.ts';
+import { readNumber, readStringLiteral, type LiteralResult } from './literals.ts';
+import { expandMacro, type MacroOptions } from './macros.ts';
 
 const reserved: ReadonlySet<string> = new Set(
   'as break const continue else for function if import let loop package namespace return var void while'.split(

@@ -1,6 +1,6 @@
 // Converts CEL values to JSON, for the results of mutating admission policies.
-import { setKey } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
+import { setKey } from '../../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   CelError,
   CelMap,
@@ -9,9 +9,9 @@ import {
   Optional,
   Uint,
   type CelValue,
-} from '../interpreter/values.js';
-import { chargeTraversal, CostLimitExceeded, withFreshBudget } from '../interpreter/frame.js';
-import { valueToString } from '../interpreter/value-to-string.js';
+} from '../interpreter/values.ts';
+import { chargeTraversal, CostLimitExceeded, withFreshBudget } from '../interpreter/frame.ts';
+import { valueToString } from '../interpreter/value-to-string.ts';
 
 /** Returns an error if the value has no JSON representation or is too large. */
 export function celToJson(value: CelValue): Json | CelError {

@@ -1,8 +1,8 @@
 // Derives the CEL type of a built-in or custom kind from its declared type. Fields are converted
 // lazily, because a Pod has thousands.
-import type { Field, LeafKind, Type as DeclaredType } from '../../apimachinery/compiled-type.js';
-import { types, type ObjectType, type Type } from '../checker/types.js';
-import { escapeIdentifier, isReservedWord } from './identifier-escaping.js';
+import type { Field, LeafKind, Type as DeclaredType } from '../../apimachinery/compiled-type.ts';
+import { types, type ObjectType, type Type } from '../checker/types.ts';
+import { escapeIdentifier, isReservedWord } from './identifier-escaping.ts';
 
 const leaves: Readonly<Partial<Record<LeafKind, Type>>> = {
   string: types.string,

@@ -1,19 +1,19 @@
 // Wraps JSON as CEL values according to its schema type. The wrappers are lazy, and nothing is
 // copied.
-import { equalJson, setKey } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { parseDurationFormat } from '../../schema/structural/value-validation/duration-format.js';
-import { types, type Type } from '../checker/types.js';
-import { CelError, CelMap, CelList, type CelValue } from '../interpreter/values.js';
-import { checkedDuration, parseDuration, parseTimestamp } from '../interpreter/time-parsing.js';
-import { KeyedList } from './keyed-list.js';
-import { escapeIdentifier } from './identifier-escaping.js';
+import { equalJson, setKey } from '../../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.ts';
+import { parseDurationFormat } from '../../schema/structural/value-validation/duration-format.ts';
+import { types, type Type } from '../checker/types.ts';
+import { CelError, CelMap, CelList, type CelValue } from '../interpreter/values.ts';
+import { checkedDuration, parseDuration, parseTimestamp } from '../interpreter/time-parsing.ts';
+import { KeyedList } from './keyed-list.ts';
+import { escapeIdentifier } from './identifier-escaping.ts';
 import {
   findSchemaField,
   isSchemaObject,
   type SchemaList,
   type SchemaObject,
-} from './schema-type.js';
+} from './schema-type.ts';
 
 type ValueOrError = CelValue | CelError;
 

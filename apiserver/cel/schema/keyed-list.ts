@@ -1,10 +1,10 @@
 // An unordered list, whose x-kubernetes-list-type is `set` or `map`. Equality ignores order.
 // Concatenation keeps each key once, at its first position and with its last value.
-import { ArrayList, canonicalMapKey } from '../interpreter/collections.js';
-import { celEquals } from '../interpreter/equality.js';
-import { chargeTraversal } from '../interpreter/frame.js';
-import { CelMap, CelList, CelError, type CelValue } from '../interpreter/values.js';
-import { escapeIdentifier } from './identifier-escaping.js';
+import { ArrayList, canonicalMapKey } from '../interpreter/collections.ts';
+import { celEquals } from '../interpreter/equality.ts';
+import { chargeTraversal } from '../interpreter/frame.ts';
+import { CelMap, CelList, CelError, type CelValue } from '../interpreter/values.ts';
+import { escapeIdentifier } from './identifier-escaping.ts';
 
 /** The number of items per unit of work, once the list is indexed. */
 const itemsPerWorkUnit = 8;

@@ -1,9 +1,9 @@
 // Derives CEL types from an OpenAPI schema. Each type carries its maximum size for cost estimation.
 // If the schema sets no limit, the maximum follows from the request size limit and the smallest
 // JSON encoding of an element.
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { types, type ObjectType, type SimpleType, type Type } from '../checker/types.js';
-import { escapeIdentifier, isReservedWord } from './identifier-escaping.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { types, type ObjectType, type SimpleType, type Type } from '../checker/types.ts';
+import { escapeIdentifier, isReservedWord } from './identifier-escaping.ts';
 
 export interface SchemaField {
   /** The unescaped property name in the object. */

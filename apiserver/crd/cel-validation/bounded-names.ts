@@ -1,7 +1,7 @@
 // From Kubernetes 1.37 on, the estimated cost of a rule takes into account that the name of a resource
 // has at most 253 characters.
-import { isEmbeddedResource, type SchemaNode } from '../../apimachinery/schema-node.js';
-import { declaresResourceFields } from '../../cel/schema/schema-type.js';
+import { isEmbeddedResource, type SchemaNode } from '../../apimachinery/schema-node.ts';
+import { declaresResourceFields } from '../../cel/schema/schema-type.ts';
 
 const maxNameLength = 253;
 

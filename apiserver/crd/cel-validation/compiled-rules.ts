@@ -1,13 +1,13 @@
 // Compiles the x-kubernetes-validations rules of a schema node. Each rule is compiled on first use
 // and cached with the node.
-import { compile, CompileError } from '../../cel/environment.js';
-import type { CompileResult } from '../../cel/policy-expressions.js';
-import { schemaToCelType } from '../../cel/schema/schema-type.js';
-import { optionalOf, types, type Type } from '../../cel/checker/types.js';
-import { isSameType } from '../../cel/checker/type-params.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { rulesOf, type ValidationRule } from '../../schema/structural/cel-rule-fields.js';
-import { resolveRuleFieldPath } from './field-path.js';
+import { compile, CompileError } from '../../cel/environment.ts';
+import type { CompileResult } from '../../cel/policy-expressions.ts';
+import { schemaToCelType } from '../../cel/schema/schema-type.ts';
+import { optionalOf, types, type Type } from '../../cel/checker/types.ts';
+import { isSameType } from '../../cel/checker/type-params.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { rulesOf, type ValidationRule } from '../../schema/structural/cel-rule-fields.ts';
+import { resolveRuleFieldPath } from './field-path.ts';
 
 export interface CompiledRule extends ValidationRule {
   readonly index: number;

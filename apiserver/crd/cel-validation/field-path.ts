@@ -1,6 +1,6 @@
 // Parses a rule's `fieldPath`, the relative path at which violations are reported, such as
 // `.spec.name` or `['a-b']`.
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
 
 /** Matches `.name`, `['quoted']` or, failing both, the malformed rest of the path. */
 const segmentPattern = /\.([^.[\]]*)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]|([^]+)/gy;

@@ -1,20 +1,20 @@
 // Validates the CEL rules of a CRD. Each must compile and may use `oldSelf` only where values can
 // be correlated. Estimated costs must stay within the per-rule and per-schema limits, and
 // the schema's defaults must satisfy the rules.
-import { CompileBudget } from '../../cel/compile-budget.js';
+import { CompileBudget } from '../../cel/compile-budget.ts';
 import {
   forbiddenField,
   invalid,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import type { CompileResult } from '../../cel/policy-expressions.js';
-import { propertyPath } from '../../schema/structural/schema-path.js';
-import { getCompiledRules, hasRules, type CompiledRule } from './compiled-rules.js';
-import { resolveRuleFieldPath } from './field-path.js';
-import { validateDefault } from './validate-object.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.ts';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import type { CompileResult } from '../../cel/policy-expressions.ts';
+import { propertyPath } from '../../schema/structural/schema-path.ts';
+import { getCompiledRules, hasRules, type CompiledRule } from './compiled-rules.ts';
+import { resolveRuleFieldPath } from './field-path.ts';
+import { validateDefault } from './validate-object.ts';
 
 const maxRuleCost = 10_000_000;
 const maxSchemaCost = 100_000_000;

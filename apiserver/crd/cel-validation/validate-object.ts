@@ -2,11 +2,11 @@
 // apiextensions-apiserver. Transition rules, which use `oldSelf`, run only where there is a
 // correlated old value. With ratcheting, a violation in an unchanged value is only a warning. All
 // rules on an object share one cost budget.
-import type { CelResult } from '../../cel/checker/declarations.js';
-import { evaluate, perObjectCostLimit, type CompiledExpression } from '../../cel/environment.js';
-import { CelError, optionalNone, Optional } from '../../cel/interpreter/values.js';
-import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
-import { jsonToCel, type ConversionOptions } from '../../cel/schema/json-to-cel.js';
+import type { CelResult } from '../../cel/checker/declarations.ts';
+import { evaluate, perObjectCostLimit, type CompiledExpression } from '../../cel/environment.ts';
+import { CelError, optionalNone, Optional } from '../../cel/interpreter/values.ts';
+import { costPerTimeSlice } from '../../cel/interpreter/frame.ts';
+import { jsonToCel, type ConversionOptions } from '../../cel/schema/json-to-cel.ts';
 import {
   duplicate,
   duplicateWithoutValue,
@@ -16,14 +16,14 @@ import {
   required,
   maxFieldErrors,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { chargeIteration } from '../../../runtime/scheduler/yield.js';
-import { isUnchanged, itemsByKeys } from '../../schema/structural/list-map-keys.js';
-import type { Release } from '../../releases/release.js';
-import { getCompiledRules, hasRules, type CompiledRule } from './compiled-rules.js';
+} from '../../apimachinery/validation/field-error.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { chargeIteration } from '../../../runtime/scheduler/yield.ts';
+import { isUnchanged, itemsByKeys } from '../../schema/structural/list-map-keys.ts';
+import type { Release } from '../../releases/release.ts';
+import { getCompiledRules, hasRules, type CompiledRule } from './compiled-rules.ts';
 
 export interface RuleValidationOptions {
   readonly schema: SchemaNode;

@@ -5,15 +5,15 @@ import {
   forbiddenField,
   required,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { getObject, getString, getStrings } from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { getObject, getString, getStrings } from '../../apimachinery/field-accessors.ts';
 import {
   reviewVersions,
   webhookClientConfig,
-} from '../../kinds/admissionregistration/webhook-configuration/webhook-configuration.js';
-import { ValidationContext } from '../../kinds/validation/validation-context.js';
-import { mustBeNonEmpty } from '../../kinds/validation/validators.js';
+} from '../../kinds/admissionregistration/webhook-configuration/webhook-configuration.ts';
+import { ValidationContext } from '../../kinds/validation/validation-context.ts';
+import { mustBeNonEmpty } from '../../kinds/validation/validators.ts';
 
 const strategies = ['None', 'Webhook'];
 

@@ -4,20 +4,20 @@ import {
   forbiddenField,
   invalid,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
-import type { Release } from '../../releases/release.js';
-import { defaultErrors } from '../../schema/structural/structural-defaults.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { getObject, getObjects } from '../../apimachinery/field-accessors.ts';
+import type { Release } from '../../releases/release.ts';
+import { defaultErrors } from '../../schema/structural/structural-defaults.ts';
 import {
   hasUnsupportedKeywords,
   keywordErrors,
-} from '../../schema/structural/structural-keywords.js';
-import { structuralErrors } from '../../schema/structural/structural.js';
-import { withBoundedNames } from '../cel-validation/bounded-names.js';
-import { validateSchemaRules } from '../cel-validation/validate-crd-rules.js';
+} from '../../schema/structural/structural-keywords.ts';
+import { structuralErrors } from '../../schema/structural/structural.ts';
+import { withBoundedNames } from '../cel-validation/bounded-names.ts';
+import { validateSchemaRules } from '../cel-validation/validate-crd-rules.ts';
 
 /**
  * The keywords allowed at the root when the status subresource is enabled, mapped to the Go field

@@ -8,34 +8,34 @@ import {
   required,
   tooMany,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import { equalJson } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
+} from '../../apimachinery/validation/field-error.ts';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
 import {
   adviseKind,
   adviseSubdomain,
   validateDns1035Label,
   validateDns1123Subdomain,
-} from '../../apimachinery/validation/names.js';
-import { defaultRelease, type Release } from '../../releases/release.js';
+} from '../../apimachinery/validation/names.ts';
+import { defaultRelease, type Release } from '../../releases/release.ts';
 import {
   type FieldValidator,
   objectValidator,
   eachItem,
   ifNonEmpty,
-} from '../../kinds/validation/validators.js';
-import { ValidationContext } from '../../kinds/validation/validation-context.js';
-import { dns1035Label, stringFormat } from '../../kinds/validation/value-validators.js';
+} from '../../kinds/validation/validators.ts';
+import { ValidationContext } from '../../kinds/validation/validation-context.ts';
+import { dns1035Label, stringFormat } from '../../kinds/validation/value-validators.ts';
 import {
   getObject,
   getObjects,
   getBool,
   getOptionalString,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { validateCrdConversion } from './conversion.js';
-import { validateCrdSchema } from './schema.js';
-import { validatePrinterColumn, validateSelectableFields, validateCrdScale } from './version.js';
+} from '../../apimachinery/field-accessors.ts';
+import { validateCrdConversion } from './conversion.ts';
+import { validateCrdSchema } from './schema.ts';
+import { validatePrinterColumn, validateSelectableFields, validateCrdScale } from './version.ts';
 
 export function validateCrdSpec(object: KubeObject, release = defaultRelease): FieldError[] {
   const spec = getObject(object, 'spec');

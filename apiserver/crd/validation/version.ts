@@ -1,15 +1,15 @@
 // Validates the subresources, printer columns and selectable fields of a CRD version.
-import { ownValue } from '../../apimachinery/json/json.js';
+import { ownValue } from '../../apimachinery/json/json.ts';
 import {
   duplicate,
   invalid,
   required,
   tooMany,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.ts';
 
 export function validateCrdScale(
   scale: JsonObject | undefined,

@@ -1,20 +1,20 @@
 // Collects the audit data of one request and serializes it as an audit.k8s.io/v1 Event.
-import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
-import type { Status } from '../../apimachinery/api-error.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
-import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
-import { formatMicroTime } from '../../apimachinery/time.js';
-import { unauthenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import type { ListPage } from '../../storage/cache/watch-cache-types.js';
-import type { ListLayout } from '../response/list-body.js';
-import type { AuditRecorder, ConvertedResponse, RequestContext } from '../request-context.js';
-import type { HttpRequest } from '../transport/types.js';
-import type { RequestInfo } from '../filters/request-info.js';
-import type { AuditLog } from './audit-log.js';
-import { omitFromConverted, omitFromObject } from './omit-managed-fields.js';
-import type { AuditConfig, AuditStage } from './policy.js';
-import { sourceIps, type RequestSource } from './source-ips.js';
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.ts';
+import type { Status } from '../../apimachinery/api-error.ts';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../apimachinery/kube-object.ts';
+import { metadataText } from '../../apimachinery/json/metadata-offsets.ts';
+import { formatMicroTime } from '../../apimachinery/time.ts';
+import { unauthenticatedGroup, type UserInfo } from '../../apimachinery/user-info.ts';
+import type { ListPage } from '../../storage/cache/watch-cache-types.ts';
+import type { ListLayout } from '../response/list-body.ts';
+import type { AuditRecorder, ConvertedResponse, RequestContext } from '../request-context.ts';
+import type { HttpRequest } from '../transport/types.ts';
+import type { RequestInfo } from '../filters/request-info.ts';
+import type { AuditLog } from './audit-log.ts';
+import { omitFromConverted, omitFromObject } from './omit-managed-fields.ts';
+import type { AuditConfig, AuditStage } from './policy.ts';
+import { sourceIps, type RequestSource } from './source-ips.ts';
 
 /**
  * Larger than any request body or stored object, while two of them still fit in the queue of a

@@ -2,9 +2,9 @@
 // stalled or too many events wait for it, audited requests are refused before they have any effect,
 // so every event of an accepted request can be queued.
 import type { Writable } from 'node:stream';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { tooManyRequests } from '../../apimachinery/api-error.js';
-import type { AuditPolicy } from './policy.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { tooManyRequests } from '../../apimachinery/api-error.ts';
+import type { AuditPolicy } from './policy.ts';
 
 const maxQueueBytes = 16 * 1024 * 1024;
 /** The space beyond the limit for the events of requests that are never refused. */

@@ -1,15 +1,15 @@
 // Audits the writes of in-process clients. In a real cluster, controllers are ordinary API clients,
 // and without their events the log could not show what deleted a Pod. Their reads are not audited.
 import { randomUUID } from 'node:crypto';
-import { ApiError, internalError, isNamespaces } from '../../apimachinery/api-error.js';
-import type { AuditHook } from '../../rest/rest-deps.js';
-import { withRequestChanges, type RestRequest, type RestReply } from '../../rest/rest-request.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { ResourceInfo } from '../filters/request-info.js';
-import type { AuditLog } from './audit-log.js';
-import type { AuditStage } from './policy.js';
-import { AuditRecord } from './audit-event.js';
-import { recordReply } from './reply.js';
+import { ApiError, internalError, isNamespaces } from '../../apimachinery/api-error.ts';
+import type { AuditHook } from '../../rest/rest-deps.ts';
+import { withRequestChanges, type RestRequest, type RestReply } from '../../rest/rest-request.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { ResourceInfo } from '../filters/request-info.ts';
+import type { AuditLog } from './audit-log.ts';
+import type { AuditStage } from './policy.ts';
+import { AuditRecord } from './audit-event.ts';
+import { recordReply } from './reply.ts';
 
 export const auditLoopbackWrites =
   (log: AuditLog, clock: Clock): AuditHook =>

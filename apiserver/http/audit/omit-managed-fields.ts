@@ -1,9 +1,9 @@
 // Applies a policy's `omitManagedFields` to a serialized response.
-import { getObjects } from '../../apimachinery/field-accessors.js';
-import { parseTrustedJson, stringifyJson } from '../../apimachinery/json/json.js';
-import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
+import { getObjects } from '../../apimachinery/field-accessors.ts';
+import { parseTrustedJson, stringifyJson } from '../../apimachinery/json/json.ts';
+import { metadataSpans } from '../../apimachinery/json/metadata-offsets.ts';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.ts';
 
 const key = '"managedFields":';
 

@@ -1,14 +1,14 @@
 // Validates an audit policy with kube-apiserver's error messages. Without validation, a rule that
 // matches nothing or too much would go unnoticed.
-import { getObjects, getString, getStrings } from '../../apimachinery/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../apimachinery/field-accessors.ts';
 import {
   invalid,
   required,
   unsupported,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { validateDns1123Subdomain } from '../../apimachinery/validation/names.ts';
 
 export const levels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
 export const stages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const;

@@ -1,13 +1,13 @@
 // Parses and evaluates an audit policy (audit.k8s.io/v1). The first matching rule sets a request's
 // audit level.
-import { getObjects, getBool, getString, getStrings } from '../../apimachinery/field-accessors.js';
-import { struct, unknownFields, type Shape } from '../../apimachinery/config-file.js';
-import { formatFieldErrors } from '../../apimachinery/validation/field-error.js';
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { parseYamlDocument } from '../../apimachinery/yaml/yaml.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { RequestInfo } from '../filters/request-info.js';
-import { levels, validateAuditPolicy, stages } from './policy-validation.js';
+import { getObjects, getBool, getString, getStrings } from '../../apimachinery/field-accessors.ts';
+import { struct, unknownFields, type Shape } from '../../apimachinery/config-file.ts';
+import { formatFieldErrors } from '../../apimachinery/validation/field-error.ts';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { parseYamlDocument } from '../../apimachinery/yaml/yaml.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { RequestInfo } from '../filters/request-info.ts';
+import { levels, validateAuditPolicy, stages } from './policy-validation.ts';
 
 export type AuditLevel = (typeof levels)[number];
 export type AuditStage = (typeof stages)[number];

@@ -1,8 +1,8 @@
 // Records a response for the audit log. Lists are recorded only for deletecollection, where they
 // are the only record of what was deleted.
-import type { RestRequest, RestReply } from '../../rest/rest-request.js';
-import { getListLayout } from '../response/list-body.js';
-import type { AuditRecorder, ConvertedResponse } from '../request-context.js';
+import type { RestRequest, RestReply } from '../../rest/rest-request.ts';
+import { getListLayout } from '../response/list-body.ts';
+import type { AuditRecorder, ConvertedResponse } from '../request-context.ts';
 
 export function recordReply(
   recorder: AuditRecorder,

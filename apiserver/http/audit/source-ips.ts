@@ -1,7 +1,7 @@
 // Builds the sourceIPs of an audit event: the addresses in proxy headers, then the peer address.
 // Only the peer address cannot be spoofed.
 import { isIP } from 'node:net';
-import type { HttpRequest } from '../transport/types.js';
+import type { HttpRequest } from '../transport/types.ts';
 
 export interface RequestSource extends Pick<HttpRequest, 'headers'> {
   readonly socket: Pick<HttpRequest['socket'], 'remoteAddress'>;

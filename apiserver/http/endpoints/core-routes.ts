@@ -1,14 +1,14 @@
 // Routes non-resource requests. Health, version and discovery are served here, because clients
 // request them immediately. The other routes are loaded on first use.
-import type { RequestContext, Reply } from '../request-context.js';
-import type { NonResourceDeps } from './non-resource-routes.js';
-import { healthReply, isHealthPath, type HealthChecks } from './healthz.js';
-import { jsonReply } from '../response/json-body.js';
-import { notFoundReply } from '../response/util.js';
-import { methodNotAllowedError } from './resource-routes.js';
-import { versionInfo } from './version.js';
-import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
-import type { Release } from '../../releases/release.js';
+import type { RequestContext, Reply } from '../request-context.ts';
+import type { NonResourceDeps } from './non-resource-routes.ts';
+import { healthReply, isHealthPath, type HealthChecks } from './healthz.ts';
+import { jsonReply } from '../response/json-body.ts';
+import { notFoundReply } from '../response/util.ts';
+import { methodNotAllowedError } from './resource-routes.ts';
+import { versionInfo } from './version.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
+import type { Release } from '../../releases/release.ts';
 
 /** Returns undefined if the path does not exist. */
 export type DiscoveryHandler = (context: RequestContext) => Reply | undefined;
@@ -23,7 +23,7 @@ export interface CoreRoutesDeps {
 export class CoreRoutes {
   readonly #deps: CoreRoutesDeps;
   readonly #loadNonResourceRoutes = loadOnDemand(async () =>
-    (await import('./non-resource-routes.js')).createNonResourceRoutes(this.#deps.app),
+    (await import('./non-resource-routes.ts')).createNonResourceRoutes(this.#deps.app),
   );
 
   constructor(deps: CoreRoutesDeps) {

@@ -2,33 +2,33 @@
 // Field order and sorting are part of the interface, because clients and their tests compare the
 // text.
 import { createHash } from 'node:crypto';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   customPriority,
   customVersionPriority,
-} from '../../kinds/apiregistration/local-api-services.js';
+} from '../../kinds/apiregistration/local-api-services.ts';
 import {
   compareVersions,
   type RegisteredGroup,
   type ResourceRegistry,
-} from '../../kinds/resource-registry.js';
-import type { Resource, Subresource } from '../../kinds/resource.js';
-import { bodyOf } from '../../schema/protobuf/encode.js';
-import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
+} from '../../kinds/resource-registry.ts';
+import type { Resource, Subresource } from '../../kinds/resource.ts';
+import { bodyOf } from '../../schema/protobuf/encode.ts';
+import { protobufMediaType } from '../../schema/protobuf/descriptors.ts';
 import {
   CachedDocument,
   type DocumentReply,
   type DocumentRequest,
-} from '../response/cached-document.js';
+} from '../response/cached-document.ts';
 import {
   noAggregatedVersions,
   type AggregatedVersion,
   type AggregatedVersions,
-} from '../proxy/aggregated-documents.js';
-import { encodeJson } from '../response/protobuf-cache.js';
-import { parseAccept, negotiateStatus, type Format } from '../response/negotiate.js';
-import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
+} from '../proxy/aggregated-documents.ts';
+import { encodeJson } from '../response/protobuf-cache.ts';
+import { parseAccept, negotiateStatus, type Format } from '../response/negotiate.ts';
+import { stringifyYaml } from '../../apimachinery/yaml/writer.ts';
 
 type DiscoveryVersion = 'v2' | 'v2beta1';
 

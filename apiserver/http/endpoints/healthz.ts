@@ -1,8 +1,8 @@
 // Serves /healthz, /livez and /readyz in the format of apiserver's healthz package. ?verbose lists
 // every check, ?exclude=NAME skips one, and /livez/NAME runs a single one. Failure reasons are
 // withheld from the response.
-import { textReply } from '../response/util.js';
-import type { RequestContext, Reply } from '../request-context.js';
+import { textReply } from '../response/util.ts';
+import type { RequestContext, Reply } from '../request-context.ts';
 
 export interface HealthCheck {
   readonly name: string;

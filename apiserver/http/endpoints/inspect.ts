@@ -3,10 +3,10 @@
 //   ?summary=1    counts the keys per resource
 //   ?history=KEY  lists the revisions of a key that are not compacted
 //   ?watch=1      streams the changes below the prefix as JSON lines; before=1 adds the old value
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { isAdministrator } from '../../auth/authorization/impersonation.js';
-import { badRequest, forbidden, gone } from '../../apimachinery/api-error.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import { isAdministrator } from '../../auth/authorization/impersonation.ts';
+import { badRequest, forbidden, gone } from '../../apimachinery/api-error.ts';
 import {
   prefixEnd,
   StoreError,
@@ -14,17 +14,17 @@ import {
   type KeyValueStore,
   type WatchEvent,
   type WatchQuery,
-} from '../../../store/index.js';
-import { memoryOf, targetPageBytes } from '../../storage/page-limit.js';
-import { readPages } from '../../storage/read-pages.js';
-import { summarizeKeys } from '../../storage/key-summary.js';
-import { toApiError } from '../../storage/store-errors.js';
-import { isProtobuf, protobufToJson } from '../../storage/stored-protobuf.js';
-import { isEncrypted, type DecryptingStore } from '../../storage/decryption-state.js';
-import type { RequestContext, Output, Reply } from '../request-context.js';
-import { ChunkBuilder } from '../response/chunk-builder.js';
-import { indentChunks, jsonReply, prefersPretty } from '../response/json-body.js';
-import { replayKey } from './replay-key.js';
+} from '../../../store/index.ts';
+import { memoryOf, targetPageBytes } from '../../storage/page-limit.ts';
+import { readPages } from '../../storage/read-pages.ts';
+import { summarizeKeys } from '../../storage/key-summary.ts';
+import { toApiError } from '../../storage/store-errors.ts';
+import { isProtobuf, protobufToJson } from '../../storage/stored-protobuf.ts';
+import { isEncrypted, type DecryptingStore } from '../../storage/decryption-state.ts';
+import type { RequestContext, Output, Reply } from '../request-context.ts';
+import { ChunkBuilder } from '../response/chunk-builder.ts';
+import { indentChunks, jsonReply, prefersPretty } from '../response/json-body.ts';
+import { replayKey } from './replay-key.ts';
 
 const maxKeys = 10_000;
 const encryptionPrefix = /^k8s:enc:\w+:v\d+:[^:]*/;

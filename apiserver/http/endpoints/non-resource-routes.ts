@@ -2,32 +2,32 @@
 // index, metrics, OpenAPI, OIDC discovery, debugging, and the store's inspection and operation. It
 // loads on first use.
 import express, { type Request, type Response } from 'express';
-import type { RequestContext, Reply } from '../request-context.js';
-import { authorizationError } from '../../auth/authorization/authorizer.js';
-import { isAdministrator } from '../../auth/authorization/impersonation.js';
+import type { RequestContext, Reply } from '../request-context.ts';
+import { authorizationError } from '../../auth/authorization/authorizer.ts';
+import { isAdministrator } from '../../auth/authorization/impersonation.ts';
 import {
   objectHistoryReply,
   type ObjectHistoryDeps,
   revisionAtTimeReply,
-} from './object-history.js';
-import { snapshotPath } from '../filters/request-info.js';
-import { dumpReply } from '../flow-control/debug-dump.js';
-import type { FlowController } from '../flow-control/controller.js';
-import { inspectReply } from './inspect.js';
-import { storeRoutes, type StoreRoute, type StoreRouteDeps } from './store-routes.js';
-import type { MetricsDeps } from '../metrics/endpoint.js';
-import { jsonReply } from '../response/json-body.js';
-import { notFoundReply } from '../response/util.js';
+} from './object-history.ts';
+import { snapshotPath } from '../filters/request-info.ts';
+import { dumpReply } from '../flow-control/debug-dump.ts';
+import type { FlowController } from '../flow-control/controller.ts';
+import { inspectReply } from './inspect.ts';
+import { storeRoutes, type StoreRoute, type StoreRouteDeps } from './store-routes.ts';
+import type { MetricsDeps } from '../metrics/endpoint.ts';
+import { jsonReply } from '../response/json-body.ts';
+import { notFoundReply } from '../response/util.ts';
 import {
   oidcConfigurationReply,
   jwksPath,
   jwksReply,
   type OidcDiscoveryDeps,
-} from './oidc-discovery.js';
-import { ApiError, badRequest } from '../../apimachinery/api-error.js';
-import { methodNotAllowedError } from './resource-routes.js';
-import type { KeyValueStore, MemberApi } from '../../../store/index.js';
-import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
+} from './oidc-discovery.ts';
+import { ApiError, badRequest } from '../../apimachinery/api-error.ts';
+import { methodNotAllowedError } from './resource-routes.ts';
+import type { KeyValueStore, MemberApi } from '../../../store/index.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
 
 export type NonResourceHandler = (context: RequestContext) => Promise<Reply>;
 type RouteHandler = (context: RequestContext) => Reply | Promise<Reply>;
@@ -120,7 +120,7 @@ function createRouteTable(deps: NonResourceDeps): Readonly<Record<string, RouteH
   const { openid, changes, store, keyRoot } = deps;
   // A separate import keeps an OpenAPI request from loading prom-client.
   const loadMetrics = loadOnDemand<RouteHandler>(async () =>
-    (await import('../metrics/endpoint.js')).createMetricsHandler(deps.metrics),
+    (await import('../metrics/endpoint.ts')).createMetricsHandler(deps.metrics),
   );
   const routes: Readonly<Record<string, RouteHandler>> = {
     '/': (context) => pathList(context, Object.keys(routes), deps),

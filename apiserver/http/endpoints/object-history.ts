@@ -2,21 +2,21 @@
 // /inspect/v1/changes?of=/api/v1/namespaces/default/pods/web. The first line has the oldest
 // retained revision and the object at that revision. Each change follows, oldest first, with its
 // author if this server knows it.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { requireAuthorized } from '../../auth/authorization/impersonation.js';
-import { ApiError, badRequest, noSuchResource, gone } from '../../apimachinery/api-error.js';
-import type { Resource } from '../../kinds/resource.js';
-import type { ApiDeps } from '../../api-deps.js';
-import type { Timeline } from '../../storage/revision-timeline.js';
-import { mapStoreErrors } from '../../storage/store-errors.js';
-import type { KeyValue } from '../../../store/index.js';
-import type { RequestContext, Output, Reply } from '../request-context.js';
-import { checkResourceScope } from './resource-routes.js';
-import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import { jsonReply } from '../response/json-body.js';
-import { replayKey } from './replay-key.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import { requireAuthorized } from '../../auth/authorization/impersonation.ts';
+import { ApiError, badRequest, noSuchResource, gone } from '../../apimachinery/api-error.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import type { ApiDeps } from '../../api-deps.ts';
+import type { Timeline } from '../../storage/revision-timeline.ts';
+import { mapStoreErrors } from '../../storage/store-errors.ts';
+import type { KeyValue } from '../../../store/index.ts';
+import type { RequestContext, Output, Reply } from '../request-context.ts';
+import { checkResourceScope } from './resource-routes.ts';
+import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
+import { jsonReply } from '../response/json-body.ts';
+import { replayKey } from './replay-key.ts';
 
 export interface ObjectHistoryDeps {
   readonly deps: ApiDeps;

@@ -1,8 +1,8 @@
 // Serves the OIDC discovery document (OpenID Connect Discovery 1.0) and the JWKS (RFC 7517), with
 // which other services verify ServiceAccount tokens.
-import type { ServiceAccountKey } from '../../auth/authentication/service-account/keys.js';
-import type { RequestContext, Reply } from '../request-context.js';
-import { jsonReply } from '../response/json-body.js';
+import type { ServiceAccountKey } from '../../auth/authentication/service-account/keys.ts';
+import type { RequestContext, Reply } from '../request-context.ts';
+import { jsonReply } from '../response/json-body.ts';
 
 export interface OidcDiscoveryDeps {
   readonly issuer: () => string;

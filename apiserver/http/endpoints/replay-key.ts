@@ -1,5 +1,5 @@
 // Reads the past changes of one key, for the endpoints that serve a history.
-import type { KeyValueStore, WatchBatch } from '../../../store/index.js';
+import type { KeyValueStore, WatchBatch } from '../../../store/index.ts';
 
 /** Yields the changes after revision `after`, up to and including revision `until`. */
 export async function* replayKey(

@@ -1,27 +1,27 @@
 // Routes resource requests. It looks up the resource, checks the URL and method against it, calls
 // the REST layer and renders the result in the negotiated format.
 import { setImmediate } from 'node:timers/promises';
-import { type ApiError, noSuchResource, methodNotAllowed } from '../../apimachinery/api-error.js';
-import { ownValue } from '../../apimachinery/json/json.js';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import { type Resource, type Verb, allVerbs } from '../../kinds/resource.js';
-import type { Rest, RestRequest } from '../../rest/rest-request.js';
-import type { WatchCache } from '../../storage/cache/watch-cache.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import { yieldIfOverBudget } from '../../../runtime/scheduler/yield.js';
-import type { Tracer } from '../../../store/index.js';
-import { recordReply } from '../audit/reply.js';
-import { contentTypeOf, receiveBody } from '../request-body.js';
-import type { RequestContext, Reply } from '../request-context.js';
-import { Negotiator } from '../response/negotiate.js';
+import { type ApiError, noSuchResource, methodNotAllowed } from '../../apimachinery/api-error.ts';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import type { ResourceRegistry } from '../../kinds/resource-registry.ts';
+import { type Resource, type Verb, allVerbs } from '../../kinds/resource.ts';
+import type { Rest, RestRequest } from '../../rest/rest-request.ts';
+import type { WatchCache } from '../../storage/cache/watch-cache.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import { yieldIfOverBudget } from '../../../runtime/scheduler/yield.ts';
+import type { Tracer } from '../../../store/index.ts';
+import { recordReply } from '../audit/reply.ts';
+import { contentTypeOf, receiveBody } from '../request-body.ts';
+import type { RequestContext, Reply } from '../request-context.ts';
+import { Negotiator } from '../response/negotiate.ts';
 import {
   convertResponse,
   render,
   reserveEncodingMemory,
   type RenderDeps,
-} from '../response/render.js';
-import { isLongRunning, type ResourceInfo } from '../filters/request-info.js';
-import { warningHeader } from '../response/util.js';
+} from '../response/render.ts';
+import { isLongRunning, type ResourceInfo } from '../filters/request-info.ts';
+import { warningHeader } from '../response/util.ts';
 
 export const methodNotAllowedError = (): ApiError =>
   methodNotAllowed('the server does not allow this method on the requested resource');

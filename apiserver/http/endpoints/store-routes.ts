@@ -9,7 +9,7 @@
 //   POST   /store/v1/tokens                                 a token that obtains the CA
 //   POST   /store/v1/recovery-key?publicKey=HEX&force=true  sets the recovery key
 import { createHash } from 'node:crypto';
-import { errorMessage } from '../../../runtime/text/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
 import {
   describeExistingKey,
   isPeerUrl,
@@ -19,16 +19,16 @@ import {
   type JoinRequest,
   type MemberApi,
   type NodeSnapshot,
-} from '../../../store/index.js';
-import { ApiError, badRequest } from '../../apimachinery/api-error.js';
-import type { KeyPair } from '../../pki/certificates.js';
-import { parsePublicRecoveryKey } from '../../pki/recovery-key.js';
-import { readRecoveryKey, writeRecoveryKey } from '../../storage/recovery-key-record.js';
-import { mapStoreErrors } from '../../storage/store-errors.js';
-import { snapshotPath } from '../filters/request-info.js';
-import type { Output, Reply, RequestContext } from '../request-context.js';
-import { jsonReply } from '../response/json-body.js';
-import { warningHeader } from '../response/util.js';
+} from '../../../store/index.ts';
+import { ApiError, badRequest } from '../../apimachinery/api-error.ts';
+import type { KeyPair } from '../../pki/certificates.ts';
+import { parsePublicRecoveryKey } from '../../pki/recovery-key.ts';
+import { readRecoveryKey, writeRecoveryKey } from '../../storage/recovery-key-record.ts';
+import { mapStoreErrors } from '../../storage/store-errors.ts';
+import { snapshotPath } from '../filters/request-info.ts';
+import type { Output, Reply, RequestContext } from '../request-context.ts';
+import { jsonReply } from '../response/json-body.ts';
+import { warningHeader } from '../response/util.ts';
 
 export interface StoreRouteDeps {
   /** Returns the server's CA, or throws an ApiError if this request may not receive its key. */

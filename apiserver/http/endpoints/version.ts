@@ -1,6 +1,6 @@
 // The /version response, which clients use to check version skew. It reports the Kubernetes API
 // version, with `frontdesk` as build metadata.
-import type { Release } from '../../releases/release.js';
+import type { Release } from '../../releases/release.ts';
 
 const platforms: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
 

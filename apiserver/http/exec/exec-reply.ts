@@ -1,14 +1,14 @@
 // Serves a scripted command with the remote command protocol (v4 and v5 of channel.k8s.io), over
 // WebSocket or SPDY. It is loaded on first use.
-import { badRequest } from '../../apimachinery/api-error.js';
-import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
-import { readBoolean } from '../../rest/query-options.js';
-import type { CommandOutput, ScriptedCommand } from '../../rest/rest-request.js';
-import type { Reply, RequestContext } from '../request-context.js';
-import type { UpgradeRequest } from '../transport/types.js';
-import { openSpdy } from './spdy.js';
-import type { Channel, Connection, ConnectionOptions } from './types.js';
-import { openWebSocket } from './websocket.js';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import { offeredProtocols } from '../../auth/authentication/websocket-token.ts';
+import { readBoolean } from '../../rest/query-options.ts';
+import type { CommandOutput, ScriptedCommand } from '../../rest/rest-request.ts';
+import type { Reply, RequestContext } from '../request-context.ts';
+import type { UpgradeRequest } from '../transport/types.ts';
+import { openSpdy } from './spdy.ts';
+import type { Channel, Connection, ConnectionOptions } from './types.ts';
+import { openWebSocket } from './websocket.ts';
 
 const maxStdinBytes = 64 * 1024 * 1024;
 

@@ -3,8 +3,8 @@
 // See draft-mbelshe-httpbis-spdy-00, section 2.
 import type { Socket } from 'node:net';
 import { constants, deflateRawSync, deflateSync, inflateSync } from 'node:zlib';
-import type { UpgradeRequest } from '../transport/types.js';
-import { splitOutput, type Channel, type ConnectionOptions } from './types.js';
+import type { UpgradeRequest } from '../transport/types.ts';
+import { splitOutput, type Channel, type ConnectionOptions } from './types.ts';
 
 const frameTypes = { synStream: 1, synReply: 2, rstStream: 3, ping: 6 };
 /** The control bit and the version, in the first 32 bits of a control frame. */

@@ -1,7 +1,7 @@
 // The remote command protocol over WebSocket. The first byte of each message is its channel.
 import { WebSocketServer } from 'ws';
-import type { UpgradeRequest } from '../transport/types.js';
-import { channelNames, splitOutput, type ConnectionOptions } from './types.js';
+import type { UpgradeRequest } from '../transport/types.ts';
+import { channelNames, splitOutput, type ConnectionOptions } from './types.ts';
 
 const stdinChannel = channelNames.indexOf('stdin');
 /** In version 5, the second byte of such a message names a channel that the client has closed. */

@@ -1,17 +1,17 @@
 // The audit filter. Evaluates the audit policy and writes an event at each stage of a request.
 // Long-running requests also get ResponseStarted when their headers are sent. As in kube-apiserver's
 // blocking mode, a response leaves only after its events have been written.
-import type { AuditLog } from '../audit/audit-log.js';
-import type { AuditStage } from '../audit/policy.js';
-import { AuditRecord } from '../audit/audit-event.js';
-import { nameFromFieldSelector } from '../../auth/authorization/request-selectors.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import { timeout } from '../../apimachinery/api-error.js';
-import type { RequestContext, Filter, Handler } from '../request-context.js';
-import { isHealthPath } from '../endpoints/healthz.js';
-import { inspectedObject } from './authorize.js';
-import { statusReply } from './error-to-status.js';
-import { isLongRunning, type RequestInfo } from './request-info.js';
+import type { AuditLog } from '../audit/audit-log.ts';
+import type { AuditStage } from '../audit/policy.ts';
+import { AuditRecord } from '../audit/audit-event.ts';
+import { nameFromFieldSelector } from '../../auth/authorization/request-selectors.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import { timeout } from '../../apimachinery/api-error.ts';
+import type { RequestContext, Filter, Handler } from '../request-context.ts';
+import { isHealthPath } from '../endpoints/healthz.ts';
+import { inspectedObject } from './authorize.ts';
+import { statusReply } from './error-to-status.ts';
+import { isLongRunning, type RequestInfo } from './request-info.ts';
 
 export const audit =
   (log: AuditLog | undefined): Filter =>

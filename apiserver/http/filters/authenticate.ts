@@ -1,13 +1,13 @@
 // The authentication filter. Identifies the user or rejects the request with 401. Requests without
 // credentials become system:anonymous where the configuration allows it.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
-import { ApiError, unauthorized } from '../../apimachinery/api-error.js';
-import type { Authenticator } from '../../auth/authentication/authenticator.js';
-import type { Identity } from '../../auth/authentication/x509.js';
-import { isPublicPath } from '../../auth/authorization/authorizer.js';
-import { anonymous, type UserInfo } from '../../apimachinery/user-info.js';
-import { warningHeader } from '../response/util.js';
-import type { RequestContext, Filter } from '../request-context.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
+import { ApiError, unauthorized } from '../../apimachinery/api-error.ts';
+import type { Authenticator } from '../../auth/authentication/authenticator.ts';
+import type { Identity } from '../../auth/authentication/x509.ts';
+import { isPublicPath } from '../../auth/authorization/authorizer.ts';
+import { anonymous, type UserInfo } from '../../apimachinery/user-info.ts';
+import { warningHeader } from '../response/util.ts';
+import type { RequestContext, Filter } from '../request-context.ts';
 
 /** A set allows anonymous requests for exactly those paths. */
 export type AnonymousMode = 'public-paths' | 'all' | 'none' | ReadonlySet<string>;

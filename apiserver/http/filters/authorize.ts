@@ -1,18 +1,18 @@
 // The authorization filter. A denial becomes a 403 with kube-apiserver's message.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
 import {
   authorizationError,
   type Attributes,
   type Authorizer,
   type Decision,
   type ResourceAttributes,
-} from '../../auth/authorization/authorizer.js';
+} from '../../auth/authorization/authorizer.ts';
 import {
   nameFromFieldSelector,
   createLazySelectors,
-} from '../../auth/authorization/request-selectors.js';
-import type { RequestContext, Filter } from '../request-context.js';
-import { parseRequestInfo, snapshotPath, type ResourceInfo } from './request-info.js';
+} from '../../auth/authorization/request-selectors.ts';
+import type { RequestContext, Filter } from '../request-context.ts';
+import { parseRequestInfo, snapshotPath, type ResourceInfo } from './request-info.ts';
 
 export const authorize =
   (authorizer: Authorizer): Filter =>

@@ -1,9 +1,9 @@
 // The breakpoint filter. It pauses a write before admission when the console's fault injector asks
 // for that.
-import type { FaultInjector } from '../../../store/index.js';
-import { mapStoreErrors } from '../../storage/store-errors.js';
-import type { RequestContext, Filter } from '../request-context.js';
-import { isReadOnlyRequest } from './request-info.js';
+import type { FaultInjector } from '../../../store/index.ts';
+import { mapStoreErrors } from '../../storage/store-errors.ts';
+import type { RequestContext, Filter } from '../request-context.ts';
+import { isReadOnlyRequest } from './request-info.ts';
 
 /** Components write these resources continuously, so they are never paused. */
 const backgroundResources: ReadonlySet<string> = new Set(['leases', 'events']);

@@ -1,7 +1,7 @@
 // Tracks deadlines that share one duration, using a single timer for the earliest. A timer per
 // request would cost more than authenticating it. Equal durations keep the deadlines in the order
 // in which they were added, so they form a linked list, and no operation depends on its length.
-import type { Clock } from '../../../runtime/time/clock.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
 
 interface Deadline {
   readonly dueMs: number;

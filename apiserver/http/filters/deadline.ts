@@ -1,12 +1,12 @@
 // The timeout filter. A request that exceeds --request-timeout, or its own shorter ?timeout=, gets
 // 504. Work that has already started may still complete. Watches have their own timeout.
-import { badRequest, timeout, type ApiError } from '../../apimachinery/api-error.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { parseGoDuration } from '../../apimachinery/duration.js';
-import type { RequestContext, Filter } from '../request-context.js';
-import { DeadlineQueue } from './deadline-queue.js';
-import { statusReply } from './error-to-status.js';
-import { isLongRunning } from './request-info.js';
+import { badRequest, timeout, type ApiError } from '../../apimachinery/api-error.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { parseGoDuration } from '../../apimachinery/duration.ts';
+import type { RequestContext, Filter } from '../request-context.ts';
+import { DeadlineQueue } from './deadline-queue.ts';
+import { statusReply } from './error-to-status.ts';
+import { isLongRunning } from './request-info.ts';
 
 /**
  * @param pausableClock stops while a request is held at a breakpoint; defaults to the request's

@@ -1,13 +1,13 @@
 // Converts a thrown error to a Status response. An ApiError is returned as it is. Any other error
 // is logged and becomes a 500 that reveals no internal details.
-import { ApiError, internalError, timeout } from '../../apimachinery/api-error.js';
-import { WatchesSuspendedError } from '../../storage/store-errors.js';
-import type { RequestContext, Headers, Reply } from '../request-context.js';
-import { encodeJsonBody, prefersPretty } from '../response/json-body.js';
-import { negotiateStatus } from '../response/negotiate.js';
-import { protobufStatusReply } from '../response/protobuf-response.js';
-import { jsonToYaml } from '../response/yaml-body.js';
-import { StoreError } from '../../../store/index.js';
+import { ApiError, internalError, timeout } from '../../apimachinery/api-error.ts';
+import { WatchesSuspendedError } from '../../storage/store-errors.ts';
+import type { RequestContext, Headers, Reply } from '../request-context.ts';
+import { encodeJsonBody, prefersPretty } from '../response/json-body.ts';
+import { negotiateStatus } from '../response/negotiate.ts';
+import { protobufStatusReply } from '../response/protobuf-response.ts';
+import { jsonToYaml } from '../response/yaml-body.ts';
+import { StoreError } from '../../../store/index.ts';
 
 export type FailureLog = (
   message: 'request failed' | 'response failed',

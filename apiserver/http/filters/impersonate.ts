@@ -1,13 +1,13 @@
 // The impersonation filter. Applies the Impersonate-User, -Group, -Uid and -Extra-* headers if the
 // authenticated user is authorized to impersonate the target.
 import type { IncomingHttpHeaders } from 'node:http';
-import { badRequest } from '../../apimachinery/api-error.js';
-import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { extraFromHeaders, decodeHeaderValues } from '../../auth/authentication/request-header.js';
-import { authorizeImpersonation } from '../../auth/authorization/impersonation.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { RequestContext, Filter } from '../request-context.js';
-import { authorizationAttributes } from './authorize.js';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import type { Authorizer } from '../../auth/authorization/authorizer.ts';
+import { extraFromHeaders, decodeHeaderValues } from '../../auth/authentication/request-header.ts';
+import { authorizeImpersonation } from '../../auth/authorization/impersonation.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { RequestContext, Filter } from '../request-context.ts';
+import { authorizationAttributes } from './authorize.ts';
 
 const headerPrefix = 'impersonate-';
 const userHeader = 'impersonate-user';

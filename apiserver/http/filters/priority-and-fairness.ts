@@ -2,16 +2,16 @@
 // Seats are released only when the handler's work ends, because a client could otherwise start
 // unlimited work by disconnecting early. A watch releases its seats once it has started, and other
 // long-running requests need none.
-import { tooManyRequests } from '../../apimachinery/api-error.js';
-import type { RequestContext, Filter } from '../request-context.js';
-import { unreadBodyBytes } from '../request-headers.js';
-import { slowClientThresholdMs } from '../flow-control/slow-client-seats.js';
-import type { FlowController } from '../flow-control/controller.js';
-import type { Ticket } from '../flow-control/priority-level.js';
-import { DeadlineQueue } from './deadline-queue.js';
-import { isLongRunning, isReadOnlyRequest } from './request-info.js';
-import type { RequestMetrics } from './request-metrics.js';
-import { checkWatchLimit } from './watch-limit.js';
+import { tooManyRequests } from '../../apimachinery/api-error.ts';
+import type { RequestContext, Filter } from '../request-context.ts';
+import { unreadBodyBytes } from '../request-headers.ts';
+import { slowClientThresholdMs } from '../flow-control/slow-client-seats.ts';
+import type { FlowController } from '../flow-control/controller.ts';
+import type { Ticket } from '../flow-control/priority-level.ts';
+import { DeadlineQueue } from './deadline-queue.ts';
+import { isLongRunning, isReadOnlyRequest } from './request-info.ts';
+import type { RequestMetrics } from './request-metrics.ts';
+import { checkWatchLimit } from './watch-limit.ts';
 
 const retryAfterSeconds = 1;
 /** The fraction of its timeout that a request may spend queued. */

@@ -1,8 +1,8 @@
 // Tracks running and recently finished requests, so that the log can name the likely causes when
 // the event loop was blocked.
-import type { RequestContext } from '../request-context.js';
-import { isLongRunning } from './request-info.js';
-import { SlotArray } from './slot-array.js';
+import type { RequestContext } from '../request-context.ts';
+import { isLongRunning } from './request-info.ts';
+import { SlotArray } from './slot-array.ts';
 
 interface FinishedRequest {
   readonly method: string;

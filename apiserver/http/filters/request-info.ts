@@ -1,7 +1,7 @@
 // Parses the method and URL into a RequestInfo, once per request, for authorization, metrics and
 // routing. It handles /api/VERSION and /apis/GROUP/VERSION paths with optional namespace, name and
 // subresource, and the legacy /watch/ prefix. It does not check that the resource exists.
-import { badRequest } from '../../apimachinery/api-error.js';
+import { badRequest } from '../../apimachinery/api-error.ts';
 
 export interface ResourceInfo {
   readonly type: 'resource';

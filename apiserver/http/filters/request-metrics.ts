@@ -1,10 +1,10 @@
 // Counts and times requests in plain numbers, so that recording costs one map lookup and needs no
 // library. The /metrics endpoint exports them under upstream's names.
-import { BucketCounts } from '../../../runtime/metrics/metrics.js';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import type { RequestContext, Filter } from '../request-context.js';
-import { RecentRequests } from './recent-requests.js';
-import { isLongRunning, type RequestInfo } from './request-info.js';
+import { BucketCounts } from '../../../runtime/metrics/metrics.ts';
+import type { ResourceRegistry } from '../../kinds/resource-registry.ts';
+import type { RequestContext, Filter } from '../request-context.ts';
+import { RecentRequests } from './recent-requests.ts';
+import { isLongRunning, type RequestInfo } from './request-info.ts';
 
 /** Bucket bounds in seconds, the same as in kube-apiserver's apiserver_request_duration_seconds. */
 const durationBuckets = [

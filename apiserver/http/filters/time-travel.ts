@@ -1,9 +1,9 @@
 // Time travel: `/at/1234/api/v1/pods` serves /api/v1/pods as of revision 1234. This works with
 // kubectl, which prefixes every request with the path of the server URL. Reads are authorized as
 // usual, and writes are rejected.
-import { badRequest, methodNotAllowed } from '../../apimachinery/api-error.js';
-import type { Filter } from '../request-context.js';
-import { isReadOnlyRequest, type RequestInfo } from './request-info.js';
+import { badRequest, methodNotAllowed } from '../../apimachinery/api-error.ts';
+import type { Filter } from '../request-context.ts';
+import { isReadOnlyRequest, type RequestInfo } from './request-info.ts';
 
 const prefix = '/at/';
 

@@ -1,7 +1,7 @@
 // Refuses a watch while the server is short of connections or memory. Other requests end soon, so
 // they are still served.
-import { tooManyRequests, type ApiError } from '../../apimachinery/api-error.js';
-import type { RequestContext } from '../request-context.js';
+import { tooManyRequests, type ApiError } from '../../apimachinery/api-error.ts';
+import type { RequestContext } from '../request-context.ts';
 
 const retryAfterSeconds = 5;
 

@@ -6,13 +6,13 @@ import {
   getInt,
   getOptionalInt,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { mandatoryNames } from '../../kinds/flowcontrol/bootstrap-config.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { mastersGroup } from '../../apimachinery/user-info.js';
-import { isReadOnlyRequest } from '../filters/request-info.js';
-import { compareFlowSchemas, type FlowSchema } from './flow-schema.js';
-import type { SeatLimits } from './seat-pool.js';
+} from '../../apimachinery/field-accessors.ts';
+import { mandatoryNames } from '../../kinds/flowcontrol/bootstrap-config.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { mastersGroup } from '../../apimachinery/user-info.ts';
+import { isReadOnlyRequest } from '../filters/request-info.ts';
+import { compareFlowSchemas, type FlowSchema } from './flow-schema.ts';
+import type { SeatLimits } from './seat-pool.ts';
 
 export interface FlowControlConfig {
   readonly levels: readonly PriorityLevelConfig[];

@@ -3,26 +3,26 @@
 // --enable-priority-and-fairness=false, there are just two limited levels, for read-only and
 // mutating requests.
 import assert from 'node:assert/strict';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
-import { startInformer } from '../../storage/informer.js';
-import type { RequestInfo } from '../filters/request-info.js';
-import { SlotArray } from '../filters/slot-array.js';
-import { SlowClientSeats } from './slow-client-seats.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.ts';
+import { startInformer } from '../../storage/informer.ts';
+import type { RequestInfo } from '../filters/request-info.ts';
+import { SlotArray } from '../filters/slot-array.ts';
+import { SlowClientSeats } from './slow-client-seats.ts';
 import {
   resolveFlowControlConfig,
   maxInFlightConfig,
   type FlowObjects,
   type FlowControlConfig,
-} from './configuration.js';
-import { FlowCounters } from './counters.js';
-import { estimateSeats, estimateWatchFanOutMs, type WorkStats } from './work-estimator.js';
-import { readFlowSchema, type RequestDigest, type FlowSchema } from './flow-schema.js';
-import { dealHand } from './shuffle-sharding.js';
-import { PriorityLevel, type Flow, type Ticket } from './priority-level.js';
-import { SeatPool } from './seat-pool.js';
+} from './configuration.ts';
+import { FlowCounters } from './counters.ts';
+import { estimateSeats, estimateWatchFanOutMs, type WorkStats } from './work-estimator.ts';
+import { readFlowSchema, type RequestDigest, type FlowSchema } from './flow-schema.ts';
+import { dealHand } from './shuffle-sharding.ts';
+import { PriorityLevel, type Flow, type Ticket } from './priority-level.ts';
+import { SeatPool } from './seat-pool.ts';
 
 export interface FlowControllerDeps {
   readonly maxReadOnlyInFlight: number;

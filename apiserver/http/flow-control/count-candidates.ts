@@ -1,8 +1,8 @@
 // Counts the objects that a list will visit, which are few if an index serves its selector.
-import type { ApiDeps } from '../../api-deps.js';
-import { ApiError } from '../../apimachinery/api-error.js';
-import { selectionOf } from '../../rest/selector-predicate.js';
-import type { ResourceInfo } from '../filters/request-info.js';
+import type { ApiDeps } from '../../api-deps.ts';
+import { ApiError } from '../../apimachinery/api-error.ts';
+import { selectionOf } from '../../rest/selector-predicate.ts';
+import type { ResourceInfo } from '../filters/request-info.ts';
 
 /** A longer query counts as a scan, because it is parsed before the request has a seat. */
 const maxQueryLength = 1024;

@@ -1,6 +1,6 @@
 // APF counters for one FlowSchema and priority level. They are plain numbers, because every request
 // updates them.
-import { BucketCounts } from '../../../runtime/metrics/metrics.js';
+import { BucketCounts } from '../../../runtime/metrics/metrics.ts';
 
 export type RejectReason = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled';
 

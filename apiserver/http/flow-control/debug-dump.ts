@@ -1,11 +1,11 @@
 // Serves /debug/api_priority_and_fairness/: plain-text tables of priority levels, queues and
 // requests, with kube-apiserver's columns.
-import { alignColumns } from '../../../runtime/text/columns.js';
-import { formatTime } from '../../apimachinery/time.js';
-import { textReply } from '../response/util.js';
-import type { RequestContext, Reply } from '../request-context.js';
-import type { FlowController } from './controller.js';
-import type { PriorityLevel, Queue, Ticket } from './priority-level.js';
+import { alignColumns } from '../../../runtime/text/columns.ts';
+import { formatTime } from '../../apimachinery/time.ts';
+import { textReply } from '../response/util.ts';
+import type { RequestContext, Reply } from '../request-context.ts';
+import type { FlowController } from './controller.ts';
+import type { PriorityLevel, Queue, Ticket } from './priority-level.ts';
 
 type Columns<T> = Readonly<Record<string, (row: T) => string | number | boolean>>;
 

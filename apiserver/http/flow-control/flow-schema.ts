@@ -6,10 +6,10 @@ import {
   getInt,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { PathInfo, RequestInfo, ResourceInfo } from '../filters/request-info.js';
+} from '../../apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { PathInfo, RequestInfo, ResourceInfo } from '../filters/request-info.ts';
 
 type Predicate<T> = (value: T) => boolean;
 

@@ -5,10 +5,10 @@ import {
   type Labels,
   type MetricFamily,
   type MetricLine,
-} from '../../../runtime/metrics/metrics.js';
-import type { FlowCounters } from './counters.js';
-import type { FlowController } from './controller.js';
-import type { PriorityLevel } from './priority-level.js';
+} from '../../../runtime/metrics/metrics.ts';
+import type { FlowCounters } from './counters.ts';
+import type { FlowController } from './controller.ts';
+import type { PriorityLevel } from './priority-level.ts';
 
 const prefix = 'apiserver_flowcontrol_';
 

@@ -2,10 +2,10 @@
 // waits in one of its flow's queues. Each queue has a virtual clock that advances by the seat time
 // it uses and starts no earlier than that of the last queue served; the lowest clock goes next. A
 // one-seat request from a queue with nothing executing may bypass the seat pool.
-import type { FlowCounters } from './counters.js';
-import type { RequestDigest, FlowSchema } from './flow-schema.js';
-import type { PriorityLevelConfig, QueuingConfig } from './configuration.js';
-import type { SeatHolder, SeatLimits, SeatPool } from './seat-pool.js';
+import type { FlowCounters } from './counters.ts';
+import type { RequestDigest, FlowSchema } from './flow-schema.ts';
+import type { PriorityLevelConfig, QueuingConfig } from './configuration.ts';
+import type { SeatHolder, SeatLimits, SeatPool } from './seat-pool.ts';
 
 export interface Flow {
   readonly schema: FlowSchema;

@@ -1,9 +1,9 @@
 // Tracks requests that hold seats while waiting for their client to send a body or read a response.
 // A client can stall for a minute at the cost of only a connection. When other requests are queued,
 // stalled requests of the client that holds the most seats this way are evicted.
-import { fairnessKey } from '../../apimachinery/user-info.js';
-import { SlotArray } from '../filters/slot-array.js';
-import type { Ticket } from './priority-level.js';
+import { fairnessKey } from '../../apimachinery/user-info.ts';
+import { SlotArray } from '../filters/slot-array.ts';
+import type { Ticket } from './priority-level.ts';
 
 /**
  * Nearly all bodies and responses are transferred within this time. Queued requests retry eviction

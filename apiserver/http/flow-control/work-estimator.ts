@@ -1,7 +1,7 @@
 // The APF work estimator. A request takes one seat, a list takes one per 100 objects scanned, and a
 // write takes one per 256 KiB of body. Seats therefore also bound the total memory of requests.
-import type { RequestInfo, ResourceInfo } from '../filters/request-info.js';
-import type { RequestDigest } from './flow-schema.js';
+import type { RequestInfo, ResourceInfo } from '../filters/request-info.ts';
+import type { RequestDigest } from './flow-schema.ts';
 
 const objectsPerSeat = 100;
 const bytesPerSeat = 256 * 1024;

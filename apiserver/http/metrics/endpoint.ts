@@ -1,34 +1,34 @@
 // Serves /metrics in the Prometheus text format, under upstream's metric names. The values are
 // counted elsewhere, so counting does not depend on this lazily loaded module.
-import type { AuditLog } from '../audit/audit-log.js';
+import type { AuditLog } from '../audit/audit-log.ts';
 import {
   metric,
   type Labels,
   type MetricFamily,
   type MetricLine,
-} from '../../../runtime/metrics/metrics.js';
+} from '../../../runtime/metrics/metrics.ts';
 import {
   formatMetrics,
   metricsContentType,
   type MetricSource,
-} from '../../../runtime/metrics/prometheus.js';
+} from '../../../runtime/metrics/prometheus.ts';
 import {
   alarmMetric,
   type KeyValueStore,
   type MemberApi,
   type StoreStatus,
-} from '../../../store/index.js';
-import type { Handler } from '../request-context.js';
-import type { FlowController } from '../flow-control/controller.js';
-import { flowControlMetrics } from '../flow-control/metrics.js';
-import { startRuntimeMetrics } from './runtime-metrics.js';
+} from '../../../store/index.ts';
+import type { Handler } from '../request-context.ts';
+import type { FlowController } from '../flow-control/controller.ts';
+import { flowControlMetrics } from '../flow-control/metrics.ts';
+import { startRuntimeMetrics } from './runtime-metrics.ts';
 import {
   splitKey,
   type KindCount,
   type RequestMetrics,
   type RequestSeries,
-} from '../filters/request-metrics.js';
-import { heapMetrics } from '../../../runtime/memory/memory.js';
+} from '../filters/request-metrics.ts';
+import { heapMetrics } from '../../../runtime/memory/memory.ts';
 
 export interface MetricsDeps {
   readonly flowControl: FlowController;

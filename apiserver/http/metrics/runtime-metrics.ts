@@ -9,8 +9,8 @@ import collectHandles from 'prom-client/lib/metrics/processHandles.js';
 import collectRequests from 'prom-client/lib/metrics/processRequests.js';
 import collectResources from 'prom-client/lib/metrics/processResources.js';
 import collectVersion from 'prom-client/lib/metrics/version.js';
-import { measureLoopDelay } from '../../../runtime/metrics/event-loop-monitor.js';
-import { processMetrics, type MetricSource } from '../../../runtime/metrics/prometheus.js';
+import { measureLoopDelay } from '../../../runtime/metrics/event-loop-monitor.ts';
+import { processMetrics, type MetricSource } from '../../../runtime/metrics/prometheus.ts';
 
 const collectors = [
   collectResources,

@@ -2,8 +2,8 @@
 // CRDs, the OpenAPI document is 20 MB and takes half a second to serialize.
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { CachedDocument } from '../response/cached-document.js';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { CachedDocument } from '../response/cached-document.ts';
 
 /** About 2 ms of serialization, or 15 ms in a process that has just started. */
 const maxBytesPerIteration = 64 * 1024;

@@ -1,9 +1,9 @@
 // Prepares CRD schemas for OpenAPI by adding the implicit apiVersion, kind and metadata properties,
 // at the root and in embedded resources.
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { Release } from '../../releases/release.js';
-import { schemaInRelease } from '../../releases/schema-in-release.js';
-import { refTo, type SchemaName, type TypeRegistry } from '../../schema/type-registry.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import type { Release } from '../../releases/release.ts';
+import { schemaInRelease } from '../../releases/schema-in-release.ts';
+import { refTo, type SchemaName, type TypeRegistry } from '../../schema/type-registry.ts';
 
 const objectMeta = refTo('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta');
 

@@ -1,9 +1,9 @@
 // Describes the API's paths and operations independently of the OpenAPI version. Operation IDs and
 // tags match upstream, because generated clients take their names from them.
-import type { GroupVersionKind } from '../../apimachinery/kube-object.js';
-import type { Resource, SchemaName, Subresource, Verb } from '../../kinds/resource.js';
-import { capitalize } from '../../schema/field-descriptions.js';
-import { parametersNamed, queryParameters, type Parameter } from './openapi-parameters.js';
+import type { GroupVersionKind } from '../../apimachinery/kube-object.ts';
+import type { Resource, SchemaName, Subresource, Verb } from '../../kinds/resource.ts';
+import { capitalize } from '../../schema/field-descriptions.ts';
+import { parametersNamed, queryParameters, type Parameter } from './openapi-parameters.ts';
 
 export type Method = 'delete' | 'get' | 'head' | 'options' | 'patch' | 'post' | 'put';
 

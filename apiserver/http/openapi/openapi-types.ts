@@ -1,13 +1,13 @@
 // Collects the schema definitions that a set of resources needs and converts them to OpenAPI v2 or
 // v3, with descriptions. The internal `x-markers` keyword is not published.
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { listDescriptions, type Descriptions } from '../../schema/field-descriptions.js';
-import type { Resource, SchemaName } from '../../kinds/resource.js';
-import type { Release } from '../../releases/release.js';
-import { refName, refTo, type TypeRegistry } from '../../schema/type-registry.js';
-import type { ByteBudget } from './document-builder.js';
-import { publishedType } from './openapi-crd.js';
-import { listSchema } from './openapi-operations.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { listDescriptions, type Descriptions } from '../../schema/field-descriptions.ts';
+import type { Resource, SchemaName } from '../../kinds/resource.ts';
+import type { Release } from '../../releases/release.ts';
+import { refName, refTo, type TypeRegistry } from '../../schema/type-registry.ts';
+import type { ByteBudget } from './document-builder.ts';
+import { publishedType } from './openapi-crd.ts';
+import { listSchema } from './openapi-operations.ts';
 
 export type OpenApiVersion = 'v2' | 'v3';
 

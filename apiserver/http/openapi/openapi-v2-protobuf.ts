@@ -1,15 +1,15 @@
 // Encodes the Swagger document as gnostic's openapiv2 `Document` message, with field numbers from
 // OpenAPIv2.proto. Only the features that this server's documents use are supported.
 // BackwardsWriter fills its buffer from the end, so fields and list items are written in reverse.
-import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.ts';
 import type {
   SwaggerHead,
   SwaggerNode,
   SwaggerOperation,
   SwaggerParameter,
   SwaggerPath,
-} from './swagger-document.js';
-import { SwaggerSchemaWriter } from './swagger-schema-writer.js';
+} from './swagger-document.ts';
+import { SwaggerSchemaWriter } from './swagger-schema-writer.ts';
 
 const sizeHint = 64 * 1024;
 

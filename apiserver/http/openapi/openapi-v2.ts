@@ -1,24 +1,24 @@
 // Serves /openapi/v2: the whole API as one Swagger document, in JSON or in gnostic's protobuf
 // format, which older client-go and kubectl versions require. It is built on first request and
 // rebuilt after the resource registry changes.
-import { notAcceptable } from '../../apimachinery/api-error.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import type { Descriptions } from '../../schema/field-descriptions.js';
-import type { Resource, SchemaName } from '../../kinds/resource.js';
-import type { TypeRegistry } from '../../schema/type-registry.js';
-import { parseAccept } from '../response/negotiate.js';
+import { notAcceptable } from '../../apimachinery/api-error.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import type { ResourceRegistry } from '../../kinds/resource-registry.ts';
+import type { Descriptions } from '../../schema/field-descriptions.ts';
+import type { Resource, SchemaName } from '../../kinds/resource.ts';
+import type { TypeRegistry } from '../../schema/type-registry.ts';
+import { parseAccept } from '../response/negotiate.ts';
 import type {
   CachedDocument,
   DocumentReply,
   DocumentRequest,
-} from '../response/cached-document.js';
+} from '../response/cached-document.ts';
 import {
   noAggregatedVersions,
   type AggregatedVersion,
   type AggregatedVersions,
-} from '../proxy/aggregated-documents.js';
-import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.js';
+} from '../proxy/aggregated-documents.ts';
+import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.ts';
 import {
   buildApiPaths,
   type ApiPath,
@@ -26,19 +26,19 @@ import {
   describeCode,
   responseMediaTypes,
   type OperationBody,
-} from './openapi-operations.js';
-import type { Parameter } from './openapi-parameters.js';
-import { definitionsFor, TypeWriter } from './openapi-types.js';
-import { SwaggerEncoder } from './openapi-v2-protobuf.js';
+} from './openapi-operations.ts';
+import type { Parameter } from './openapi-parameters.ts';
+import { definitionsFor, TypeWriter } from './openapi-types.ts';
+import { SwaggerEncoder } from './openapi-v2-protobuf.ts';
 import type {
   SwaggerHead,
   SwaggerNode,
   SwaggerOperation,
   SwaggerParameter,
   SwaggerPath,
-} from './swagger-document.js';
-import { gitVersionOf } from '../endpoints/version.js';
-import type { Release } from '../../releases/release.js';
+} from './swagger-document.ts';
+import { gitVersionOf } from '../endpoints/version.ts';
+import type { Release } from '../../releases/release.ts';
 
 const json = 'application/json';
 const protobufV1 = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';

@@ -1,24 +1,24 @@
 // Serves /openapi/v3: an index with one URL per group version, and the document for each. A URL
 // contains its document's hash, so clients cache documents indefinitely and fetch only those that
 // changed.
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import type { Descriptions } from '../../schema/field-descriptions.js';
-import type { Resource, SchemaName } from '../../kinds/resource.js';
-import type { TypeRegistry } from '../../schema/type-registry.js';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import type { ResourceRegistry } from '../../kinds/resource-registry.ts';
+import type { Descriptions } from '../../schema/field-descriptions.ts';
+import type { Resource, SchemaName } from '../../kinds/resource.ts';
+import type { TypeRegistry } from '../../schema/type-registry.ts';
 import {
   CachedDocument,
   type DocumentReply,
   type DocumentRequest,
-} from '../response/cached-document.js';
+} from '../response/cached-document.ts';
 import {
   noAggregatedVersions,
   type AggregatedVersion,
   type AggregatedVersions,
-} from '../proxy/aggregated-documents.js';
-import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.js';
+} from '../proxy/aggregated-documents.ts';
+import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.ts';
 import {
   buildApiPaths,
   groupVersionPath,
@@ -27,11 +27,11 @@ import {
   type OperationBody,
   responseMediaTypes,
   describeCode,
-} from './openapi-operations.js';
-import type { Parameter } from './openapi-parameters.js';
-import { definitionsFor, TypeWriter } from './openapi-types.js';
-import { gitVersionOf } from '../endpoints/version.js';
-import type { Release } from '../../releases/release.js';
+} from './openapi-operations.ts';
+import type { Parameter } from './openapi-parameters.ts';
+import { definitionsFor, TypeWriter } from './openapi-types.ts';
+import { gitVersionOf } from '../endpoints/version.ts';
+import type { Release } from '../../releases/release.ts';
 
 const json = 'application/json';
 

@@ -1,5 +1,5 @@
 // Types for the subset of Swagger (OpenAPI 2.0) that this server publishes.
-import type { Method } from './openapi-operations.js';
+import type { Method } from './openapi-operations.ts';
 
 /** A schema or another object that is described by its keywords. */
 export type SwaggerNode = Readonly<Record<string, unknown>>;

@@ -1,10 +1,10 @@
 // Encodes Swagger schemas as gnostic's openapiv2 `Schema` message, along with the maps, extensions
 // and untyped values that other messages share. `x-` keywords become vendor extensions in YAML.
 // BackwardsWriter fills its buffer from the end, so fields and list items are written in reverse.
-import type { Json } from '../../apimachinery/kube-object.js';
-import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
-import type { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
-import type { SwaggerNode } from './swagger-document.js';
+import type { Json } from '../../apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../apimachinery/yaml/writer.ts';
+import type { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.ts';
+import type { SwaggerNode } from './swagger-document.ts';
 
 export class SwaggerSchemaWriter {
   readonly writer: BackwardsWriter;

@@ -1,6 +1,6 @@
 // The types through which extension API servers contribute to discovery and OpenAPI.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import type { SwaggerNode, SwaggerPath } from '../openapi/swagger-document.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import type { SwaggerNode, SwaggerPath } from '../openapi/swagger-document.ts';
 
 /** The part of a backend's OpenAPI v2 document that describes one group version. */
 export interface SwaggerPart {

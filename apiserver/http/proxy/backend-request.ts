@@ -4,8 +4,8 @@ import { request as httpRequest, type ClientRequest, type IncomingMessage } from
 import { request as httpsRequest, type Agent } from 'node:https';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { enableTcpKeepalive } from '../../../runtime/net/tcp-keepalive.js';
-import { systemClock } from '../../../runtime/time/clock.js';
+import { enableTcpKeepalive } from '../../../runtime/net/tcp-keepalive.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
 
 export interface Backend {
   readonly host: string;

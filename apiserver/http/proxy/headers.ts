@@ -1,11 +1,11 @@
 // Selects the headers that cross the proxy. The caller's credentials and the identity headers that
 // it set never do.
 import type { IncomingHttpHeaders } from 'node:http';
-import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { FrontProxyOptions } from '../../auth/authentication/request-header.js';
-import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
-import type { RequestContext } from '../request-context.js';
-import type { BackendHeaders } from './backend-request.js';
+import type { UserInfo } from '../../apimachinery/user-info.ts';
+import type { FrontProxyOptions } from '../../auth/authentication/request-header.ts';
+import { offeredProtocols } from '../../auth/authentication/websocket-token.ts';
+import type { RequestContext } from '../request-context.ts';
+import type { BackendHeaders } from './backend-request.ts';
 
 /** These describe one connection (RFC 9110 §7.6.1). HTTP/2 forbids most of them. */
 const hopByHopHeaders =

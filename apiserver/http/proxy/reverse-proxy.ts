@@ -2,16 +2,16 @@
 // with backpressure, passes protocol upgrades through, and ends when either side goes away.
 import type { ClientRequest } from 'node:http';
 import type { Socket } from 'node:net';
-import type { FrontProxyOptions } from '../../auth/authentication/request-header.js';
-import type { Reply, RequestContext } from '../request-context.js';
+import type { FrontProxyOptions } from '../../auth/authentication/request-header.ts';
+import type { Reply, RequestContext } from '../request-context.ts';
 import {
   BackendError,
   send,
   type Backend,
   type BackendHeaders,
   type BackendResponse,
-} from './backend-request.js';
-import { requestHeaders, responseHeaders } from './headers.js';
+} from './backend-request.ts';
+import { requestHeaders, responseHeaders } from './headers.ts';
 
 export interface ForwardOptions {
   /** The decoded path. */

@@ -5,14 +5,14 @@ import {
   badRequest,
   internalError,
   serviceUnavailable,
-} from '../../apimachinery/api-error.js';
-import type { FrontProxyOptions } from '../../auth/authentication/request-header.js';
-import type { KeyPair } from '../../pki/certificates.js';
-import type { ProxyTarget } from '../../rest/rest-request.js';
-import { tlsOptionsFor } from '../../webhook-client/webhook-agent.js';
-import type { Reply, RequestContext } from '../request-context.js';
-import { authorityOf, BackendError, readText, send, type Backend } from './backend-request.js';
-import { forward, forwardedHeaders, toReply, toRequestTarget } from './reverse-proxy.js';
+} from '../../apimachinery/api-error.ts';
+import type { FrontProxyOptions } from '../../auth/authentication/request-header.ts';
+import type { KeyPair } from '../../pki/certificates.ts';
+import type { ProxyTarget } from '../../rest/rest-request.ts';
+import { tlsOptionsFor } from '../../webhook-client/webhook-agent.ts';
+import type { Reply, RequestContext } from '../request-context.ts';
+import { authorityOf, BackendError, readText, send, type Backend } from './backend-request.ts';
+import { forward, forwardedHeaders, toReply, toRequestTarget } from './reverse-proxy.ts';
 
 export interface SubresourceProxyDeps {
   readonly frontProxy: FrontProxyOptions;

@@ -3,8 +3,8 @@
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip, gzipSync } from 'node:zlib';
-import { acceptsGzip } from './util.js';
-import type { Headers, Reply } from '../request-context.js';
+import { acceptsGzip } from './util.ts';
+import type { Headers, Reply } from '../request-context.ts';
 
 export interface DocumentRequest {
   readonly accept?: string | undefined;

@@ -1,6 +1,6 @@
 // Estimates the memory that a response needs to encode its objects, which it reserves beforehand.
-import type { RestReply } from '../../rest/rest-request.js';
-import type { ListedEntry } from '../../storage/cache/watch-cache-types.js';
+import type { RestReply } from '../../rest/rest-request.ts';
+import type { ListedEntry } from '../../storage/cache/watch-cache-types.ts';
 
 /** Smaller amounts are like the buffers of any response, and never wait. */
 const minReservedBytes = 512 * 1024;

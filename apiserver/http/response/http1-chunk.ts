@@ -2,8 +2,8 @@
 // pieces, which TLS then copies into one buffer, and it does so for every response. Here, a chunk
 // (RFC 9112 §7.1) is built once and written to each socket.
 import { ServerResponse } from 'node:http';
-import type { HttpResponse } from '../transport/types.js';
-import { shareLastResult } from './share-last-result.js';
+import type { HttpResponse } from '../transport/types.ts';
+import { shareLastResult } from './share-last-result.ts';
 
 const lineEnd = Buffer.from('\r\n');
 

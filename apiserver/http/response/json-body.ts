@@ -1,8 +1,8 @@
 // Builds JSON response bodies, either compact with a trailing newline (like Go's encoder) or
 // pretty-printed. Pretty-printing works on serialized JSON, so it preserves numbers and key order.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import type { RequestContext, Reply } from '../request-context.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import type { RequestContext, Reply } from '../request-context.ts';
 
 const newline = 0x0a;
 

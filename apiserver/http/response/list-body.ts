@@ -1,20 +1,20 @@
 // Builds a list response by concatenating the serialized entries into socket-sized chunks. Joining
 // 5,000 objects of 2 KB takes 6.5 ms, while serializing them again takes 84 ms.
 import assert from 'node:assert/strict';
-import { yieldBeforeRead } from '../../../runtime/scheduler/yield.js';
-import { decodeUtf8, encodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Clock } from '../../../runtime/time/clock.js';
+import { yieldBeforeRead } from '../../../runtime/scheduler/yield.ts';
+import { decodeUtf8, encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
 import {
   sparseBytesOf,
   type ListedEntry,
   type ListPage,
-} from '../../storage/cache/watch-cache-types.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { apiVersionOf } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import type { Resource } from '../../kinds/resource.js';
-import { ChunkBuilder } from './chunk-builder.js';
-import { comma, openBrace } from '../../apimachinery/json/char-codes.js';
+} from '../../storage/cache/watch-cache-types.ts';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { apiVersionOf } from '../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import { ChunkBuilder } from './chunk-builder.ts';
+import { comma, openBrace } from '../../apimachinery/json/char-codes.ts';
 
 export interface ListTypeMeta {
   readonly kind: string;

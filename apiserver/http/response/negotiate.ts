@@ -2,8 +2,8 @@
 // goautoneg. Clauses are tried in order of q, and the first that can be served wins; if none can,
 // the response is 406. For example, a protobuf clause for a custom resource falls through to the
 // next clause.
-import { notAcceptable } from '../../apimachinery/api-error.js';
-import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
+import { notAcceptable } from '../../apimachinery/api-error.ts';
+import { protobufMediaType } from '../../schema/protobuf/descriptors.ts';
 
 export type Format = 'json' | 'yaml' | 'protobuf';
 

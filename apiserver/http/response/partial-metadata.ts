@@ -1,8 +1,8 @@
 // Builds PartialObjectMetadata by slicing the metadata out of an object's serialized bytes. It
 // avoids parsing, because metadata informers list entire clusters this way.
-import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
-import type { ChunkBuilder } from './chunk-builder.js';
-import { closeBrace } from '../../apimachinery/json/char-codes.js';
+import { metadataSpans } from '../../apimachinery/json/metadata-offsets.ts';
+import type { ChunkBuilder } from './chunk-builder.ts';
+import { closeBrace } from '../../apimachinery/json/char-codes.ts';
 
 const prefixes = {
   v1: buildPrefix('v1'),

@@ -2,16 +2,16 @@
 // request the same objects, so an encoding is retained while its entry is alive. While memory is
 // short, the cache stops growing but evicts nothing, so that a list that does not fit keeps its hits.
 import assert from 'node:assert/strict';
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Status } from '../../apimachinery/api-error.js';
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
-import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
-import { transcodeAs, transcodeObject } from '../../schema/protobuf/transcode.js';
-import { partialMetadata } from './partial-metadata.js';
-import { Reclaimable, type Memory } from '../../../runtime/memory/memory.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Status } from '../../apimachinery/api-error.ts';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.ts';
+import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.ts';
+import { transcodeAs, transcodeObject } from '../../schema/protobuf/transcode.ts';
+import { partialMetadata } from './partial-metadata.ts';
+import { Reclaimable, type Memory } from '../../../runtime/memory/memory.ts';
 
 const maxOverflowBytes = 8 * 1024 * 1024;
 

@@ -2,21 +2,21 @@
 // so all entries are encoded, a few milliseconds at a time, before the first byte is sent. Entries
 // that the cache has not kept are encoded again.
 import assert from 'node:assert/strict';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { sparseBytesOf, type ListPage } from '../../storage/cache/watch-cache-types.js';
-import { largeObjectBytes, yieldBeforeRead } from '../../../runtime/scheduler/yield.js';
-import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encode.js';
-import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import type { Reply } from '../request-context.js';
-import { ChunkBuilder } from './chunk-builder.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { sparseBytesOf, type ListPage } from '../../storage/cache/watch-cache-types.ts';
+import { largeObjectBytes, yieldBeforeRead } from '../../../runtime/scheduler/yield.ts';
+import { encodeAs, envelopeOf, type Envelope } from '../../schema/protobuf/encode.ts';
+import { protobufMediaType } from '../../schema/protobuf/descriptors.ts';
+import type { Reply } from '../request-context.ts';
+import { ChunkBuilder } from './chunk-builder.ts';
 import {
   listMetadata,
   maxSingleWriteBytes,
   maxSliceMs,
   throwReadError,
   type ListTypeMeta,
-} from './list-body.js';
-import type { ProtobufCache } from './protobuf-cache.js';
+} from './list-body.ts';
+import type { ProtobufCache } from './protobuf-cache.ts';
 
 export interface ProtobufList extends ListTypeMeta {
   readonly page: ListPage;

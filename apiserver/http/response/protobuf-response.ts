@@ -1,30 +1,30 @@
 // Renders responses as application/vnd.kubernetes.protobuf, as render.ts does for JSON. Each server
 // has one instance, which caches the encoded objects.
-import type { Status } from '../../apimachinery/api-error.js';
-import type { Resource } from '../../kinds/resource.js';
-import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
+import type { Status } from '../../apimachinery/api-error.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import { largeObjectBytes } from '../../../runtime/scheduler/yield.ts';
 import {
   bodyOf as protobufBodyOf,
   protobufWatchFrame,
   type Encoded,
-} from '../../schema/protobuf/encode.js';
-import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import { sparseBytesOf, type WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
-import type { RestReply } from '../../rest/rest-request.js';
-import type { RequestContext, Reply } from '../request-context.js';
-import { getListLayout } from './list-body.js';
-import type { MediaChoice } from './negotiate.js';
+} from '../../schema/protobuf/encode.ts';
+import { protobufMediaType } from '../../schema/protobuf/descriptors.ts';
+import { sparseBytesOf, type WatchFrameEvent } from '../../storage/cache/watch-cache-types.ts';
+import type { RestReply } from '../../rest/rest-request.ts';
+import type { RequestContext, Reply } from '../request-context.ts';
+import { getListLayout } from './list-body.ts';
+import type { MediaChoice } from './negotiate.ts';
 import {
   ProtobufCache,
   encodeJson,
   encodeStatus,
   metadataEncoder,
   fullObjectEncoder,
-} from './protobuf-cache.js';
-import { protobufListReply } from './protobuf-list.js';
-import { unpooled } from '../../../runtime/memory/unpooled.js';
-import type { WatchEncoder } from './watch-frames.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+} from './protobuf-cache.ts';
+import { protobufListReply } from './protobuf-list.ts';
+import { unpooled } from '../../../runtime/memory/unpooled.ts';
+import type { WatchEncoder } from './watch-frames.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 /** The resource being returned and the negotiated media type. */
 interface RenderTarget {

@@ -1,20 +1,20 @@
 // Renders a REST result in the negotiated representation (object, PartialObjectMetadata or Table)
 // and format (JSON, indented JSON or YAML). Serialized JSON is passed through unparsed where
 // possible. Protobuf is delegated to ProtobufRenderer.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
-import { notAcceptable } from '../../apimachinery/api-error.js';
-import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
-import type { Resource } from '../../kinds/resource.js';
-import type { RestReply, WatchReply } from '../../rest/rest-request.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
+import { notAcceptable } from '../../apimachinery/api-error.ts';
+import { metadataSpans } from '../../apimachinery/json/metadata-offsets.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import type { RestReply, WatchReply } from '../../rest/rest-request.ts';
 import {
   largeObjectBytes,
   yieldToEventLoop,
   yieldIfOverBudget,
-} from '../../../runtime/scheduler/yield.js';
-import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
-import type { ListPage, WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
-import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import type { ConvertedResponse, RequestContext, Reply } from '../request-context.js';
+} from '../../../runtime/scheduler/yield.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
+import type { ListPage, WatchFrameEvent } from '../../storage/cache/watch-cache-types.ts';
+import { protobufMediaType } from '../../schema/protobuf/descriptors.ts';
+import type { ConvertedResponse, RequestContext, Reply } from '../request-context.ts';
 import {
   encodeJsonBody,
   indentBytes,
@@ -22,7 +22,7 @@ import {
   indentParts,
   prefersPretty,
   withNewline,
-} from './json-body.js';
+} from './json-body.ts';
 import {
   serializeEntries,
   toSparsePage,
@@ -34,14 +34,14 @@ import {
   transformedListParts,
   writeWholeItem,
   type ListParts,
-} from './list-body.js';
-import { estimateEncodingBytes } from './encoding-memory.js';
-import { ChunkBuilder } from './chunk-builder.js';
-import type { MediaChoice } from './negotiate.js';
-import { partialMetadata, writePartialMetadata } from './partial-metadata.js';
-import type { ProtobufRenderer } from './protobuf-response.js';
-import type { SubresourceProxyDeps } from '../proxy/subresource-proxy.js';
-import type { RequestMetrics } from '../filters/request-metrics.js';
+} from './list-body.ts';
+import { estimateEncodingBytes } from './encoding-memory.ts';
+import { ChunkBuilder } from './chunk-builder.ts';
+import type { MediaChoice } from './negotiate.ts';
+import { partialMetadata, writePartialMetadata } from './partial-metadata.ts';
+import type { ProtobufRenderer } from './protobuf-response.ts';
+import type { SubresourceProxyDeps } from '../proxy/subresource-proxy.ts';
+import type { RequestMetrics } from '../filters/request-metrics.ts';
 import {
   parseIncludeObject,
   tableChunks,
@@ -49,10 +49,10 @@ import {
   tableOfEvent,
   tableOfObject,
   type TableOptions,
-} from './table.js';
-import { sharedFrame, type WatchEncoder } from './watch-frames.js';
-import { streamWatch } from './watch-stream.js';
-import { yamlList, yamlFieldChunks, jsonToYaml } from './yaml-body.js';
+} from './table.ts';
+import { sharedFrame, type WatchEncoder } from './watch-frames.ts';
+import { streamWatch } from './watch-stream.ts';
+import { yamlList, yamlFieldChunks, jsonToYaml } from './yaml-body.ts';
 
 export interface RenderDeps {
   readonly metrics: RequestMetrics;
@@ -70,8 +70,8 @@ export interface RenderTarget {
   readonly media: MediaChoice;
 }
 
-const loadProxy = loadOnDemand(() => import('../proxy/subresource-proxy.js'));
-const loadExec = loadOnDemand(() => import('../exec/exec-reply.js'));
+const loadProxy = loadOnDemand(() => import('../proxy/subresource-proxy.ts'));
+const loadExec = loadOnDemand(() => import('../exec/exec-reply.ts'));
 
 const noContent: Reply = { type: 'bytes', code: 204, contentType: '', body: new Uint8Array() };
 

@@ -1,16 +1,16 @@
 // Reads the row of a Table from an object's serialized JSON. Reading it takes several times as long
 // as sending it, so the rows of lists are kept while their entries are alive.
-import { copyString } from '../../apimachinery/json/util.js';
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
+import { copyString } from '../../apimachinery/json/util.ts';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
 import {
   metadataSpans,
   textWithoutManagedFields,
   type Span,
-} from '../../apimachinery/json/metadata-offsets.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Cell, Column, Resource } from '../../kinds/resource.js';
-import { Reclaimable, type Memory } from '../../../runtime/memory/memory.js';
+} from '../../apimachinery/json/metadata-offsets.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import type { Cell, Column, Resource } from '../../kinds/resource.ts';
+import { Reclaimable, type Memory } from '../../../runtime/memory/memory.ts';
 
 export interface Row {
   /** An update of a CRD can change the columns without changing an entry. */

@@ -1,24 +1,24 @@
 // Server-side printing: converts an object, a list or a watch event to a meta.k8s.io Table. Rows
 // are built from the entries' serialized JSON, which is embedded unchanged for
 // `includeObject=Object`.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { badRequest } from '../../apimachinery/api-error.js';
-import { getOptionalString } from '../../apimachinery/field-accessors.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { createMemberReader } from '../../apimachinery/json/member-reader.js';
-import { scaleColumns } from '../../kinds/columns/cells.js';
-import { cellValueAt } from '../../kinds/columns/duration.js';
-import type { Column, Resource } from '../../kinds/resource.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import { getOptionalString } from '../../apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { createMemberReader } from '../../apimachinery/json/member-reader.ts';
+import { scaleColumns } from '../../kinds/columns/cells.ts';
+import { cellValueAt } from '../../kinds/columns/duration.ts';
+import type { Column, Resource } from '../../kinds/resource.ts';
 import type {
   ListedEntry,
   ListPage,
   WatchFrameEvent,
-} from '../../storage/cache/watch-cache-types.js';
-import { ChunkBuilder } from './chunk-builder.js';
-import { listMetadata, throwReadError, writeItems, type ListParts } from './list-body.js';
-import { writePartialMetadata } from './partial-metadata.js';
-import { getRow, parseForCells, readRow, type Row } from './table-rows.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+} from '../../storage/cache/watch-cache-types.ts';
+import { ChunkBuilder } from './chunk-builder.ts';
+import { listMetadata, throwReadError, writeItems, type ListParts } from './list-body.ts';
+import { writePartialMetadata } from './partial-metadata.ts';
+import { getRow, parseForCells, readRow, type Row } from './table-rows.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
 

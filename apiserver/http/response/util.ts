@@ -1,7 +1,7 @@
 // Response helpers for gzip negotiation, backpressure, plain-text replies and Warning headers.
 import type { Writable } from 'node:stream';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Reply } from '../request-context.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Reply } from '../request-context.ts';
 
 /** Returns true if Accept-Encoding lists gzip without q=0 (RFC 9110 §12.5.3). */
 export function acceptsGzip(acceptEncoding: string | readonly string[] | undefined): boolean {

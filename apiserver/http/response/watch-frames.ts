@@ -1,8 +1,8 @@
 // Encodes watch events as JSON, one `{"type":...,"object":...}` frame per line. A frame is cached on
 // its event, so that all watchers share it. The protobuf frames are in protobuf-response.ts.
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import { concatUnpooled } from '../../../runtime/memory/unpooled.js';
-import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { concatUnpooled } from '../../../runtime/memory/unpooled.ts';
+import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.ts';
 
 /**
  * Encodes an event as a complete frame and caches it on the event. Tables send their columns only

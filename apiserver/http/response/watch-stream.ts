@@ -3,14 +3,14 @@
 //
 // The REST layer returns a watch that sends nothing yet, and render.ts wraps it in a 'stream' Reply.
 // write-response.ts sends the headers and calls that Reply's `writeBody`, which calls `streamWatch`.
-import type { WatchReply } from '../../rest/rest-request.js';
-import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import type { OpenWatch, WatchBudget } from '../../../runtime/memory/watch-budget.js';
-import { createErrorEvent } from '../../storage/cache/cache-watcher.js';
-import { tooManyWatches } from '../filters/watch-limit.js';
-import type { RequestContext, Output } from '../request-context.js';
-import type { WatchEncoder } from './watch-frames.js';
+import type { WatchReply } from '../../rest/rest-request.ts';
+import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.ts';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import type { OpenWatch, WatchBudget } from '../../../runtime/memory/watch-budget.ts';
+import { createErrorEvent } from '../../storage/cache/cache-watcher.ts';
+import { tooManyWatches } from '../filters/watch-limit.ts';
+import type { RequestContext, Output } from '../request-context.ts';
+import type { WatchEncoder } from './watch-frames.ts';
 
 export interface WatchStreamOptions {
   readonly watch: WatchReply;

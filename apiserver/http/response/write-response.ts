@@ -1,17 +1,17 @@
 // Writes a Reply to the response. Small bodies are sent in one write with the headers, and large
 // ones in chunks with backpressure. Bodies over 128 KiB are gzipped if the client accepts it.
 import { Readable } from 'node:stream';
-import { yieldBeforeRead } from '../../../runtime/scheduler/yield.js';
-import type { RequestContext, Headers, Reply } from '../request-context.js';
-import { minChargedBytes } from '../../../runtime/memory/response-hold.js';
+import { yieldBeforeRead } from '../../../runtime/scheduler/yield.ts';
+import type { RequestContext, Headers, Reply } from '../request-context.ts';
+import { minChargedBytes } from '../../../runtime/memory/response-hold.ts';
 import {
   pieceBytes,
   splitIntoPieces,
   writeAndFlush,
-} from '../../../runtime/net/write-in-pieces.js';
-import type { HttpResponse } from '../transport/types.js';
-import { StreamOutput, type OutputLimits } from './stream-output.js';
-import { acceptsGzip, unreadBytesOf, waitForDrain } from './util.js';
+} from '../../../runtime/net/write-in-pieces.ts';
+import type { HttpResponse } from '../transport/types.ts';
+import { StreamOutput, type OutputLimits } from './stream-output.ts';
+import { acceptsGzip, unreadBytesOf, waitForDrain } from './util.ts';
 
 /**
  * Node.js discards an unread request body until the request timeout, so that the client can finish

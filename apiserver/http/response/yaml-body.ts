@@ -1,10 +1,10 @@
 // Converts JSON response bodies to YAML for clients that ask for application/yaml.
-import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
-import type { ListParts } from './list-body.js';
-import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../apimachinery/yaml/writer.ts';
+import type { ListParts } from './list-body.ts';
+import { largeObjectBytes } from '../../../runtime/scheduler/yield.ts';
 
 export const jsonToYaml = (json: Uint8Array): Uint8Array =>
   encodeUtf8(stringifyYaml(parseTrustedJson(decodeUtf8(json))));

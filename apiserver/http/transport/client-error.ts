@@ -6,10 +6,10 @@ import type { Server } from 'node:https';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import { activeResponse } from '../../../runtime/net/http1-pipelining.js';
-import { tcpSocketOf } from '../../../runtime/net/socket-internals.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { HttpResponse } from './types.js';
+import { activeResponse } from '../../../runtime/net/http1-pipelining.ts';
+import { tcpSocketOf } from '../../../runtime/net/socket-internals.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { HttpResponse } from './types.ts';
 
 const lingerMs = 500;
 

@@ -3,10 +3,10 @@
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { descriptorUsageOf, isNearReserve } from '../../../runtime/process/file-descriptors.js';
-import { isNearLimit } from '../../../runtime/metrics/near-limit.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { descriptorUsageOf, isNearReserve } from '../../../runtime/process/file-descriptors.ts';
+import { isNearLimit } from '../../../runtime/metrics/near-limit.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 export type LimitName = 'connections' | 'HTTP/2 streams' | 'open files' | 'memory';
 

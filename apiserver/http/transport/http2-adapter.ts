@@ -5,7 +5,7 @@ import { constants, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { Duplex, type Writable } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import type { HttpRequest, HttpResponse } from './types.js';
+import type { HttpRequest, HttpResponse } from './types.ts';
 
 export class Http2Request implements HttpRequest {
   readonly method: string | undefined;

@@ -14,17 +14,17 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Server } from 'node:https';
 import { setImmediate } from 'node:timers';
 import type { TLSSocket } from 'node:tls';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { isNearLimit } from '../../../runtime/metrics/near-limit.js';
-import { destroyOnReset } from '../../../runtime/net/http2-aborted-streams.js';
-import { badRequest } from '../../apimachinery/api-error.js';
-import { maxHeaderCount } from './client-error.js';
-import type { ConnectionLimits } from './connection-limit.js';
-import { DroppedHeaderDetector } from './dropped-headers.js';
-import type { HttpRequest, HttpResponse } from './types.js';
-import { Http2Request, toHttpResponse } from './http2-adapter.js';
-import { bridgeSocket } from './socket-bridge.js';
-import { DeadlineQueue } from '../filters/deadline-queue.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { isNearLimit } from '../../../runtime/metrics/near-limit.ts';
+import { destroyOnReset } from '../../../runtime/net/http2-aborted-streams.ts';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import { maxHeaderCount } from './client-error.ts';
+import type { ConnectionLimits } from './connection-limit.ts';
+import { DroppedHeaderDetector } from './dropped-headers.ts';
+import type { HttpRequest, HttpResponse } from './types.ts';
+import { Http2Request, toHttpResponse } from './http2-adapter.ts';
+import { bridgeSocket } from './socket-bridge.ts';
+import { DeadlineQueue } from '../filters/deadline-queue.ts';
 
 export interface Http2Limits extends ConnectionLimits {
   readonly maxStreamsPerConnection: number;

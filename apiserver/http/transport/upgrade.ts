@@ -3,10 +3,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
-import { activeResponse } from '../../../runtime/net/http1-pipelining.js';
-import { withHeaderLimit } from './client-error.js';
-import type { HttpRequest, HttpResponse } from './types.js';
-import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
+import { activeResponse } from '../../../runtime/net/http1-pipelining.ts';
+import { withHeaderLimit } from './client-error.ts';
+import type { HttpRequest, HttpResponse } from './types.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
 
 export function handleUpgrades(
   server: Server,
@@ -42,7 +42,7 @@ export function handleUpgrades(
   server.on('upgrade', withHeaderLimit(server, onUpgrade));
 }
 
-const loadWebSocket = loadOnDemand(() => import('./websocket.js'));
+const loadWebSocket = loadOnDemand(() => import('./websocket.ts'));
 
 const logPath = /^\/api\/v1\/namespaces\/[^/?]+\/pods\/[^/?]+\/log(?:\?|$)/;
 

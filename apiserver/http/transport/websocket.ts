@@ -6,8 +6,8 @@ import { STATUS_CODES, type IncomingMessage, type OutgoingHttpHeaders } from 'no
 import type { Socket } from 'node:net';
 import { Writable } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
-import type { HttpResponse, UpgradeRequest } from './types.js';
+import { offeredProtocols } from '../../auth/authentication/websocket-token.ts';
+import type { HttpResponse, UpgradeRequest } from './types.ts';
 
 /** A log is sent in binary messages, unless the client selects this subprotocol. */
 const base64Protocol = 'base64.binary.k8s.io';

@@ -1,7 +1,7 @@
 // Strategies for ValidatingAdmissionPolicy, MutatingAdmissionPolicy and their bindings. Their CEL
 // expressions are compiled in cel-validation.ts.
-import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
-import { validateQualifiedName } from '../../apimachinery/validation/names.js';
+import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { validateQualifiedName } from '../../apimachinery/validation/names.ts';
 import {
   column,
   countCell,
@@ -12,11 +12,11 @@ import {
   scalarAt,
   scalarOr,
   withNameAndAge,
-} from '../columns/cells.js';
-import { mutatingPolicyErrors, validatingPolicyErrors } from './cel-validation.js';
-import type { Kind } from '../kind.js';
-import { paramKind, paramRef, variables } from './policy-params.js';
-import { defaultObject, defaults, itemDefaults } from '../validation/defaults.js';
+} from '../columns/cells.ts';
+import { mutatingPolicyErrors, validatingPolicyErrors } from './cel-validation.ts';
+import type { Kind } from '../kind.ts';
+import { paramKind, paramRef, variables } from './policy-params.ts';
+import { defaultObject, defaults, itemDefaults } from '../validation/defaults.ts';
 import {
   createValidator,
   allOf,
@@ -30,16 +30,16 @@ import {
   evenIfUnset,
   unique,
   createStatusValidator,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
   isEmpty,
   isSet,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { metaConditions } from '../validation/meta-conditions.js';
-import { withStatus } from '../validation/status.js';
+} from '../../apimachinery/field-accessors.ts';
+import { metaConditions } from '../validation/meta-conditions.ts';
+import { withStatus } from '../validation/status.ts';
 import {
   stringFormat,
   labelSelector,
@@ -48,10 +48,10 @@ import {
   pathSegment,
   subdomain,
   stringWhere,
-} from '../validation/value-validators.js';
-import { nonBlankExpression, matchConditions } from './webhook-configuration/match-conditions.js';
-import { matchRule } from './webhook-configuration/match-rules.js';
-import { untouched } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { nonBlankExpression, matchConditions } from './webhook-configuration/match-conditions.ts';
+import { matchRule } from './webhook-configuration/match-rules.ts';
+import { untouched } from '../validation/ratcheting.ts';
 
 const resourceRules = itemDefaults({ scope: '*' });
 const matchDefaults = defaults({

@@ -1,25 +1,25 @@
 // Compiles and type-checks the CEL expressions of webhook configurations and admission policies. An
 // object can have thousands, so this runs incrementally and separately from field validation. Field
 // validation reports blank expressions.
-import { compileMatchCondition } from '../../cel/admission-variables.js';
-import { types } from '../../cel/checker/types.js';
-import { instantiationFailedPrefix } from '../../cel/environment.js';
-import { resolveMutationType } from '../../cel/mutation-types.js';
-import { CompileBudget } from '../../cel/compile-budget.js';
+import { compileMatchCondition } from '../../cel/admission-variables.ts';
+import { types } from '../../cel/checker/types.ts';
+import { instantiationFailedPrefix } from '../../cel/environment.ts';
+import { resolveMutationType } from '../../cel/mutation-types.ts';
+import { CompileBudget } from '../../cel/compile-budget.ts';
 import {
   compileAuditAnnotation,
   compileMutation,
   compilePolicyVariables,
   type PolicyExpressions,
-} from '../../cel/policy-expressions.js';
+} from '../../cel/policy-expressions.ts';
 import {
   internalFieldError,
   invalid,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.ts';
 
 interface ExpressionField {
   readonly path: string;

@@ -1,14 +1,14 @@
 // Validates the `paramKind`, `paramRef` and `variables` of admission policies and bindings.
-import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { isIdentifier } from '../../cel/parser/primary-parser.js';
-import { adviseKind, validateDns1035Label } from '../../apimachinery/validation/names.js';
+import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
+import { isIdentifier } from '../../cel/parser/primary-parser.ts';
+import { adviseKind, validateDns1035Label } from '../../apimachinery/validation/names.ts';
 import {
   type FieldValidator,
   objectValidator,
   eachItem,
   mustBeNonEmpty,
-} from '../validation/validators.js';
-import { isSet, getString } from '../../apimachinery/field-accessors.js';
+} from '../validation/validators.ts';
+import { isSet, getString } from '../../apimachinery/field-accessors.ts';
 import {
   dns1035Label,
   stringFormat,
@@ -17,8 +17,8 @@ import {
   subdomain,
   stringWhere,
   labelSelector,
-} from '../validation/value-validators.js';
-import { nonBlankExpression } from './webhook-configuration/match-conditions.js';
+} from '../validation/value-validators.ts';
+import { nonBlankExpression } from './webhook-configuration/match-conditions.ts';
 
 /** Accepts `v1` or `example.com/v1`. */
 const apiVersion: FieldValidator = (value, ctx) => {

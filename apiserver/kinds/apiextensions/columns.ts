@@ -1,9 +1,9 @@
 // The columns of `kubectl get crd` from Kubernetes 1.37 on. Older releases have the default ones.
-import { getBool, getObjects, getString, getStrings } from '../../apimachinery/field-accessors.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, createdAtColumn, nameColumn, wideColumn } from '../columns/cells.js';
-import type { Column } from '../resource.js';
-import { isConditionTrue } from '../validation/status.js';
+import { getBool, getObjects, getString, getStrings } from '../../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, createdAtColumn, nameColumn, wideColumn } from '../columns/cells.ts';
+import type { Column } from '../resource.ts';
+import { isConditionTrue } from '../validation/status.ts';
 
 const formatVersions = (crd: JsonObject): string =>
   getObjects(crd, 'spec', 'versions')

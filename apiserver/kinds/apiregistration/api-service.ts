@@ -1,9 +1,9 @@
 // Strategy for APIService. A local APIService has no `spec.service`; an aggregated one names the
 // Service that backs it.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, findCondition, pairCell, scalarAt, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaults } from '../validation/defaults.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, findCondition, pairCell, scalarAt, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
@@ -13,18 +13,18 @@ import {
   evenIfUnset,
   createStatusValidator,
   ifNonEmpty,
-} from '../validation/validators.js';
-import { getObject, getBool, isSet, getString } from '../../apimachinery/field-accessors.js';
-import { keepStatus } from '../validation/status.js';
+} from '../validation/validators.ts';
+import { getObject, getBool, isSet, getString } from '../../apimachinery/field-accessors.ts';
+import { keepStatus } from '../validation/status.ts';
 import {
   between,
   oneOf,
   subdomain,
   dns1035Label,
   validateFixedName,
-} from '../validation/value-validators.js';
-import { localAvailability } from './local-api-services.js';
-import { decodedBytes } from '../core/config-map.js';
+} from '../validation/value-validators.ts';
+import { localAvailability } from './local-api-services.ts';
+import { decodedBytes } from '../core/config-map.ts';
 
 const spec = objectValidator(
   {

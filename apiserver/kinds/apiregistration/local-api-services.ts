@@ -1,7 +1,7 @@
 // Builds the APIService objects for locally served groups, which `kubectl get apiservices` shows as
 // Local. The caller persists them. Priorities are modeled on kube-apiserver's aggregator.
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { ResourceRegistry } from '../resource-registry.js';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { ResourceRegistry } from '../resource-registry.ts';
 
 const corePriority = 18000;
 export const customPriority = 1000;

@@ -1,11 +1,11 @@
 // Strategy for ControllerRevision, a snapshot of a workload's state whose `data` is immutable.
-import { goRawJson } from '../../apimachinery/json/go-json.js';
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { column, numberCell, scalarAt, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { createValidator, immutable, mustBeSet } from '../validation/validators.js';
-import { getObjects } from '../../apimachinery/field-accessors.js';
-import { notNegative } from '../validation/value-validators.js';
+import { goRawJson } from '../../apimachinery/json/go-json.ts';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, numberCell, scalarAt, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { createValidator, immutable, mustBeSet } from '../validation/validators.ts';
+import { getObjects } from '../../apimachinery/field-accessors.ts';
+import { notNegative } from '../validation/value-validators.ts';
 
 function formatController(revision: JsonObject): string {
   const owner = getObjects(revision, 'metadata', 'ownerReferences').find(

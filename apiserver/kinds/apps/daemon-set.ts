@@ -1,35 +1,35 @@
 // Strategy for DaemonSet.
-import { equalJson } from '../../apimachinery/json/json.js';
-import type { Json, KubeObject } from '../../apimachinery/kube-object.js';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import type { Json, KubeObject } from '../../apimachinery/kube-object.ts';
 import {
   column,
   integerColumn,
   labelsCell,
   workloadWideColumns,
   withNameAndAge,
-} from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { templateDefaults } from '../core/pod/defaults.js';
-import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
-import { workloadWarnings } from '../core/pod/warnings.js';
-import { dependingOn } from '../validation/union-validators.js';
+} from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { templateDefaults } from '../core/pod/defaults.ts';
+import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.ts';
+import { workloadWarnings } from '../core/pod/warnings.ts';
+import { dependingOn } from '../validation/union-validators.ts';
 import {
   atMost100Percent,
   intOrPercent,
   isZeroIntOrPercent,
-} from '../validation/int-or-percent.js';
-import { defaultObject, defaults, defaultIf, whenEmpty } from '../validation/defaults.js';
+} from '../validation/int-or-percent.ts';
+import { defaultObject, defaults, defaultIf, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
   immutable,
   mustBeNonEmpty,
   evenIfUnset,
-} from '../validation/validators.js';
-import { getObject } from '../../apimachinery/field-accessors.js';
-import { statusCountersValidator, withStatus } from '../validation/status.js';
-import { selectsTemplate } from '../validation/template-selector.js';
-import { notNegative } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { getObject } from '../../apimachinery/field-accessors.ts';
+import { statusCountersValidator, withStatus } from '../validation/status.ts';
+import { selectsTemplate } from '../validation/template-selector.ts';
+import { notNegative } from '../validation/value-validators.ts';
 
 const rollingUpdate = objectValidator(
   { maxUnavailable: [intOrPercent, atMost100Percent], maxSurge: [intOrPercent, atMost100Percent] },

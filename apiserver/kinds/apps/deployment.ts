@@ -6,33 +6,33 @@ import {
   readyReplicasCell,
   selectorCell,
   withNameAndAge,
-} from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { templateDefaults } from '../core/pod/defaults.js';
-import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
-import { workloadWarnings } from '../core/pod/warnings.js';
-import { dependingOn, noneOf } from '../validation/union-validators.js';
+} from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { templateDefaults } from '../core/pod/defaults.ts';
+import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.ts';
+import { workloadWarnings } from '../core/pod/warnings.ts';
+import { dependingOn, noneOf } from '../validation/union-validators.ts';
 import {
   atMost100Percent,
   intOrPercent,
   isZeroIntOrPercent,
-} from '../validation/int-or-percent.js';
-import { defaultObject, defaults, defaultIf, whenEmpty } from '../validation/defaults.js';
+} from '../validation/int-or-percent.ts';
+import { defaultObject, defaults, defaultIf, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
   immutable,
   evenIfUnset,
-} from '../validation/validators.js';
-import { getInt, getOptionalInt } from '../../apimachinery/field-accessors.js';
+} from '../validation/validators.ts';
+import { getInt, getOptionalInt } from '../../apimachinery/field-accessors.ts';
 import {
   availableBoundedByReady,
   statusCountersValidator,
   boundedByReplicas,
   withStatus,
-} from '../validation/status.js';
-import { selectsTemplate } from '../validation/template-selector.js';
-import { notNegative } from '../validation/value-validators.js';
+} from '../validation/status.ts';
+import { selectsTemplate } from '../validation/template-selector.ts';
+import { notNegative } from '../validation/value-validators.ts';
 
 const rollingUpdate = objectValidator(
   { maxUnavailable: intOrPercent, maxSurge: intOrPercent },

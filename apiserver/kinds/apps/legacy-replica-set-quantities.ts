@@ -1,8 +1,8 @@
 // Preserves legacy values in ReplicaSets that a Deployment owns. The Deployment controller finds
 // its ReplicaSet by comparing Pod templates, and creates new ones endlessly if they differ. So a
 // value that an earlier frontdesk version stored in a Deployment must survive in its ReplicaSets.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { getObject, getObjects } from '../../apimachinery/field-accessors.ts';
 
 /** The object need not be valid. */
 export const isOwnedByDeployment = (object: JsonObject): boolean =>

@@ -1,25 +1,25 @@
 // Strategy for ReplicaSet.
-import { replicaColumns, workloadWideColumns } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { preservingSubMilliQuantities } from './legacy-replica-set-quantities.js';
-import { templateDefaults } from '../core/pod/defaults.js';
-import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
-import { workloadWarnings } from '../core/pod/warnings.js';
-import { defaultObject, defaults } from '../validation/defaults.js';
+import { replicaColumns, workloadWideColumns } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { preservingSubMilliQuantities } from './legacy-replica-set-quantities.ts';
+import { templateDefaults } from '../core/pod/defaults.ts';
+import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.ts';
+import { workloadWarnings } from '../core/pod/warnings.ts';
+import { defaultObject, defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
   immutable,
   evenIfUnset,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   availableBoundedByReady,
   statusCountersValidator,
   boundedByReplicas,
   withStatus,
-} from '../validation/status.js';
-import { selectsTemplate } from '../validation/template-selector.js';
-import { notNegative } from '../validation/value-validators.js';
+} from '../validation/status.ts';
+import { selectsTemplate } from '../validation/template-selector.ts';
+import { notNegative } from '../validation/value-validators.ts';
 
 const replicaSetSpec = objectValidator(
   { replicas: notNegative, minReadySeconds: notNegative },

@@ -1,26 +1,26 @@
 // Strategy for StatefulSet.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { column, podTemplateColumns, readyReplicasCell, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { templateDefaults } from '../core/pod/defaults.js';
-import { pvcSpec } from '../core/persistent-volume-claim/claim-spec.js';
-import { normalizeDataSources } from '../core/persistent-volume-claim/data-source.js';
-import { longRunningTemplate, podTemplateSpec, podTemplateMeta } from '../core/pod/template.js';
-import { pvcDefaults } from '../core/pod/volume-defaults.js';
-import { workloadWarnings } from '../core/pod/warnings.js';
-import { dependingOn } from '../validation/union-validators.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { column, podTemplateColumns, readyReplicasCell, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { templateDefaults } from '../core/pod/defaults.ts';
+import { pvcSpec } from '../core/persistent-volume-claim/claim-spec.ts';
+import { normalizeDataSources } from '../core/persistent-volume-claim/data-source.ts';
+import { longRunningTemplate, podTemplateSpec, podTemplateMeta } from '../core/pod/template.ts';
+import { pvcDefaults } from '../core/pod/volume-defaults.ts';
+import { workloadWarnings } from '../core/pod/warnings.ts';
+import { dependingOn } from '../validation/union-validators.ts';
 import {
   atMost100Percent,
   intOrPercent,
   isZeroIntOrPercent,
-} from '../validation/int-or-percent.js';
+} from '../validation/int-or-percent.ts';
 import {
   defaultObject,
   defaults,
   largeItemDefaults,
   defaultIf,
   whenEmpty,
-} from '../validation/defaults.js';
+} from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -31,7 +31,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
   fromRelease,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -39,23 +39,23 @@ import {
   withFieldsFrom,
   decodedEqual,
   getInt,
-} from '../../apimachinery/field-accessors.js';
-import { fractionalPvcWarnings } from '../validation/deprecation-warnings.js';
+} from '../../apimachinery/field-accessors.ts';
+import { fractionalPvcWarnings } from '../validation/deprecation-warnings.ts';
 import {
   availableBoundedByReady,
   statusCountersValidator,
   boundedByReplicas,
   withStatus,
-} from '../validation/status.js';
-import { selectsTemplate } from '../validation/template-selector.js';
+} from '../validation/status.ts';
+import { selectsTemplate } from '../validation/template-selector.ts';
 import {
   dnsLabel,
   notNegative,
   oneOf,
   alwaysInvalid,
   stringWhere,
-} from '../validation/value-validators.js';
-import { untouched } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { untouched } from '../validation/ratcheting.ts';
 
 const claimTemplateDefaults = {
   apiVersion: () => 'v1',

@@ -1,5 +1,5 @@
 // Table columns for HorizontalPodAutoscaler (HPA).
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   column,
   numberCell,
@@ -9,10 +9,10 @@ import {
   stringCell,
   scalarOr,
   withNameAndAge,
-} from '../columns/cells.js';
-import type { Column } from '../resource.js';
-import { getObject, getObjects, getInt, isSet } from '../../apimachinery/field-accessors.js';
-import { hpaFromV1, metricSourceField } from './v1-conversion.js';
+} from '../columns/cells.ts';
+import type { Column } from '../resource.ts';
+import { getObject, getObjects, getInt, isSet } from '../../apimachinery/field-accessors.ts';
+import { hpaFromV1, metricSourceField } from './v1-conversion.ts';
 
 /**
  * Formats a metric as `current/target`, such as `cpu: 12%/80%`. The current value is `<unknown>`

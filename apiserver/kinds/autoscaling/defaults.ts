@@ -1,8 +1,8 @@
 // Defaults for an autoscaling/v2 HPA. Without metrics, it targets 80% CPU utilization.
-import { cloneJson } from '../../apimachinery/json/json.js';
-import { defaultObject, defaults, itemDefaults } from '../validation/defaults.js';
-import { isEmpty } from '../../apimachinery/field-accessors.js';
-import { canonicalQuantity } from '../validation/quantities.js';
+import { cloneJson } from '../../apimachinery/json/json.ts';
+import { defaultObject, defaults, itemDefaults } from '../validation/defaults.ts';
+import { isEmpty } from '../../apimachinery/field-accessors.ts';
+import { canonicalQuantity } from '../validation/quantities.ts';
 
 const averageUtilization = 80;
 

@@ -1,7 +1,7 @@
 // Strategy for HorizontalPodAutoscaler (HPA). autoscaling/v1 has only a CPU target; v2 adds metrics
 // and scaling behavior.
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { atLeastOneOf, notBoth } from '../validation/union-validators.js';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { atLeastOneOf, notBoth } from '../validation/union-validators.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -14,7 +14,7 @@ import {
   allOf,
   createStatusValidator,
   fromRelease,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -23,12 +23,12 @@ import {
   isSet,
   getOptionalInt,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import type { Kind } from '../kind.js';
-import { hpaColumns, hpaV1Columns } from './columns.js';
-import { hpaDefaults } from './defaults.js';
-import { metricTypes, hpaToStored, hpaToV1, metricSourceField } from './v1-conversion.js';
-import { clearStatus, keepStatus } from '../validation/status.js';
+} from '../../apimachinery/field-accessors.ts';
+import type { Kind } from '../kind.ts';
+import { hpaColumns, hpaV1Columns } from './columns.ts';
+import { hpaDefaults } from './defaults.ts';
+import { metricTypes, hpaToStored, hpaToV1, metricSourceField } from './v1-conversion.ts';
+import { clearStatus, keepStatus } from '../validation/status.ts';
 import {
   atLeast,
   atMost,
@@ -40,9 +40,9 @@ import {
   quantityNotNegative,
   stringFormat,
   stringWhere,
-} from '../validation/value-validators.js';
-import { validateContainerResourceName } from '../validation/resource-names.js';
-import { previouslyInvalid, untouched } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { validateContainerResourceName } from '../validation/resource-names.ts';
+import { previouslyInvalid, untouched } from '../validation/ratcheting.ts';
 
 // Defaults and validates autoscaling/v1 HPAs as v2, like kube-apiserver. v1 carries the v2-only
 // fields in annotations, which would otherwise go unchecked.

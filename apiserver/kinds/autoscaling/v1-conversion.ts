@@ -1,17 +1,17 @@
 // Converts HPAs between autoscaling/v1 and v2 (the storage version). v2-only fields are carried in
 // annotations in kube-apiserver's format, so that a v1 read-modify-write loses nothing.
-import { ownValue, stringifyJson } from '../../apimachinery/json/json.js';
+import { ownValue, stringifyJson } from '../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import { getObject, getOrCreateObject, getString } from '../../apimachinery/field-accessors.js';
-import { typeOf } from '../../schema/compile-type.js';
-import { findDecodeError } from '../../schema/decode-error.js';
-import { kubernetesTypes } from '../../schema/type-registry.js';
-import { prune } from '../../schema/prune.js';
+} from '../../apimachinery/kube-object.ts';
+import { getObject, getOrCreateObject, getString } from '../../apimachinery/field-accessors.ts';
+import { typeOf } from '../../schema/compile-type.ts';
+import { findDecodeError } from '../../schema/decode-error.ts';
+import { kubernetesTypes } from '../../schema/type-registry.ts';
+import { prune } from '../../schema/prune.ts';
 
 const prefix = 'autoscaling.alpha.kubernetes.io/';
 const annotationKeys = {

@@ -1,9 +1,9 @@
 // Strategy for CertificateSigningRequest (CSR). The server records the requester, and the spec is
 // immutable. Approval and denial are written only through /approval, and the certificate only
 // through /status. Neither can be removed.
-import { ownValue } from '../../apimachinery/json/json.js';
-import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { pemBlocks } from '../../apimachinery/pem.js';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
+import { pemBlocks } from '../../apimachinery/pem.ts';
 import {
   ageColumn,
   column,
@@ -11,12 +11,12 @@ import {
   nameColumn,
   scalarAt,
   stringCell,
-} from '../columns/cells.js';
-import { humanDuration } from '../columns/duration.js';
-import type { Kind } from '../kind.js';
-import type { StrategyContext } from '../resource.js';
-import { isCertificateRequest } from '../../pki/csr.js';
-import { validateIssuedCertificate } from '../validation/certificate-data.js';
+} from '../columns/cells.ts';
+import { humanDuration } from '../columns/duration.ts';
+import type { Kind } from '../kind.ts';
+import type { StrategyContext } from '../resource.ts';
+import { isCertificateRequest } from '../../pki/csr.ts';
+import { validateIssuedCertificate } from '../validation/certificate-data.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -27,7 +27,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
   unique,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -36,11 +36,11 @@ import {
   getInt,
   isSet,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { signerName } from '../validation/signer-name.js';
-import { clearStatus, keepStatus } from '../validation/status.js';
-import { atLeast, oneOf, stringWhere } from '../validation/value-validators.js';
-import { previouslyInvalid, untouched } from '../validation/ratcheting.js';
+} from '../../apimachinery/field-accessors.ts';
+import { signerName } from '../validation/signer-name.ts';
+import { clearStatus, keepStatus } from '../validation/status.ts';
+import { atLeast, oneOf, stringWhere } from '../validation/value-validators.ts';
+import { previouslyInvalid, untouched } from '../validation/ratcheting.ts';
 
 function prepareForCreate(request: KubeObject, context: StrategyContext): void {
   clearStatus()(request);

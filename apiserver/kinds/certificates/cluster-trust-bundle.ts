@@ -1,23 +1,23 @@
 // Strategy for ClusterTrustBundle (KEP-3257), a set of trust anchors that Pods can mount. A bundle
 // may belong to a signer, and the ClusterTrustBundleAttest admission plugin checks who writes it.
-import { append } from '../../../runtime/collections/collections.js';
-import { getString } from '../../apimachinery/field-accessors.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { pemBlocks } from '../../apimachinery/pem.js';
-import { invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
-import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
-import { column, nameColumn, stringCell } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { parseCertificate } from '../validation/certificate-data.js';
-import { signerName } from '../validation/signer-name.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import { getString } from '../../apimachinery/field-accessors.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { pemBlocks } from '../../apimachinery/pem.ts';
+import { invalid, type FieldError } from '../../apimachinery/validation/field-error.ts';
+import { validateDns1123Subdomain } from '../../apimachinery/validation/names.ts';
+import { column, nameColumn, stringCell } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { parseCertificate } from '../validation/certificate-data.ts';
+import { signerName } from '../validation/signer-name.ts';
 import {
   createValidator,
   ifNonEmpty,
   immutable,
   type ObjectValidator,
-} from '../validation/validators.js';
-import { maxBytes } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { maxBytes } from '../validation/value-validators.ts';
 
 const maxBundleBytes = 1024 * 1024;
 

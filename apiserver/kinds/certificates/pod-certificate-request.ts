@@ -1,7 +1,7 @@
 // Strategy for PodCertificateRequest (KEP-4317), with which a kubelet asks a signer for a Pod's
 // certificate. The spec is immutable, and the signer writes the status once.
 import { createPublicKey, type KeyObject } from 'node:crypto';
-import { isSameKey } from '../../../runtime/collections/is-same-key.js';
+import { isSameKey } from '../../../runtime/collections/is-same-key.ts';
 import {
   getInt,
   getObject,
@@ -9,23 +9,23 @@ import {
   getString,
   isSet,
   decodedEqual,
-} from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import { pemBlocks } from '../../apimachinery/pem.js';
-import { parseDerCsr } from '../../pki/csr.js';
-import { column, nameColumn } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { parseCertificate } from '../validation/certificate-data.js';
-import { defaults } from '../validation/defaults.js';
-import { metaConditions } from '../validation/meta-conditions.js';
-import { signerName } from '../validation/signer-name.js';
-import { isConditionTrue, withStatus } from '../validation/status.js';
-import type { ValidationContext } from '../validation/validation-context.js';
+} from '../../apimachinery/kube-object.ts';
+import { pemBlocks } from '../../apimachinery/pem.ts';
+import { parseDerCsr } from '../../pki/csr.ts';
+import { column, nameColumn } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { parseCertificate } from '../validation/certificate-data.ts';
+import { defaults } from '../validation/defaults.ts';
+import { metaConditions } from '../validation/meta-conditions.ts';
+import { signerName } from '../validation/signer-name.ts';
+import { isConditionTrue, withStatus } from '../validation/status.ts';
+import type { ValidationContext } from '../validation/validation-context.ts';
 import {
   allOf,
   createUpdateValidator,
@@ -38,14 +38,14 @@ import {
   skipsAbsent,
   type FieldValidator,
   type ObjectValidator,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   annotations,
   between,
   maxBytes,
   stringWhere,
   subdomain,
-} from '../validation/value-validators.js';
+} from '../validation/value-validators.ts';
 
 const hourSeconds = 3600;
 const daySeconds = 24 * hourSeconds;

@@ -1,10 +1,10 @@
 // Helpers for Table output (`kubectl get`): column constructors, field readers that tolerate unset
 // fields, and formatters shared by many kinds. Cell formats follow kube-apiserver's printers.
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Cell, Column } from '../resource.js';
-import { getObjects, getInt, getStrings, valueAt } from '../../apimachinery/field-accessors.js';
-import { ageOf } from './duration.js';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import type { Cell, Column } from '../resource.ts';
+import { getObjects, getInt, getStrings, valueAt } from '../../apimachinery/field-accessors.ts';
+import { ageOf } from './duration.ts';
 
 /** Formats the string, number or boolean at the path. Returns '' for anything else. */
 export function scalarAt(object: JsonObject | undefined, ...path: readonly string[]): string {

@@ -1,6 +1,6 @@
 // Formats durations as `kubectl get` shows them, such as `47h` or `2d3h`. Values are truncated,
 // never rounded.
-import type { Age, Cell, CellValue } from '../resource.js';
+import type { Age, Cell, CellValue } from '../resource.ts';
 
 const unitSeconds = { s: 1, m: 60, h: 3_600, d: 86_400, y: 365 * 86_400 };
 type Unit = keyof typeof unitSeconds;

@@ -1,9 +1,9 @@
 // Strategy for Lease.
-import { column, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { createValidator, objectValidator, ifSet, ifNonEmpty } from '../validation/validators.js';
-import { getString } from '../../apimachinery/field-accessors.js';
-import { atLeast, notNegative, oneOf, qualifiedName } from '../validation/value-validators.js';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { createValidator, objectValidator, ifSet, ifNonEmpty } from '../validation/validators.ts';
+import { getString } from '../../apimachinery/field-accessors.ts';
+import { atLeast, notNegative, oneOf, qualifiedName } from '../validation/value-validators.ts';
 
 const spec = objectValidator(
   {

@@ -1,8 +1,8 @@
 // Strategy for ComponentStatus, which is computed on each request and cannot be written or watched.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, nameColumn, scalarAt } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { getObjects } from '../../apimachinery/field-accessors.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, nameColumn, scalarAt } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { getObjects } from '../../apimachinery/field-accessors.ts';
 
 const healthyCondition = (component: JsonObject): JsonObject | undefined =>
   getObjects(component, 'conditions').find((item) => scalarAt(item, 'type') === 'Healthy');

@@ -1,16 +1,16 @@
 // Strategy for ConfigMap. Validates keys, the 1 MiB size limit and the `immutable` field.
-import { createMemberReader } from '../../apimachinery/json/member-reader.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { column, countCell, withNameAndAge, tableMetadata } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
+import { createMemberReader } from '../../apimachinery/json/member-reader.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { column, countCell, withNameAndAge, tableMetadata } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
 import {
   createValidator,
   createUpdateValidator,
   type ObjectValidator,
-} from '../validation/validators.js';
-import { getBool, getStringMap, decodedEqual } from '../../apimachinery/field-accessors.js';
-import { configMapKey } from '../validation/value-validators.js';
-import { wasSentEmpty } from '../../schema/empty-collections.js';
+} from '../validation/validators.ts';
+import { getBool, getStringMap, decodedEqual } from '../../apimachinery/field-accessors.ts';
+import { configMapKey } from '../validation/value-validators.ts';
+import { wasSentEmpty } from '../../schema/empty-collections.ts';
 
 export const maxDataBytes = 1024 * 1024;
 

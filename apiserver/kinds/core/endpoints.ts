@@ -1,8 +1,8 @@
 // Strategy for Endpoints, the addresses behind a Service, grouped into subsets that share ports.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, joinTruncated, scalarAt, withNameAndAge, scalarOr } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaults, itemDefaults, whenEmpty } from '../validation/defaults.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, joinTruncated, scalarAt, withNameAndAge, scalarOr } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaults, itemDefaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   type FieldValidator,
@@ -11,8 +11,8 @@ import {
   eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
-} from '../validation/validators.js';
-import { getObjects, isEmpty } from '../../apimachinery/field-accessors.js';
+} from '../validation/validators.ts';
+import { getObjects, isEmpty } from '../../apimachinery/field-accessors.ts';
 import {
   dnsLabel,
   ip,
@@ -20,11 +20,11 @@ import {
   qualifiedName,
   subdomain,
   stringWhere,
-} from '../validation/value-validators.js';
-import { nonSpecialIp } from './service/special-addresses.js';
-import { parseLegacyIp } from '../../apimachinery/ip.js';
-import { ipWarnings } from '../validation/address-warnings.js';
-import { untouched } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { nonSpecialIp } from './service/special-addresses.ts';
+import { parseLegacyIp } from '../../apimachinery/ip.ts';
+import { ipWarnings } from '../validation/address-warnings.ts';
+import { untouched } from '../validation/ratcheting.ts';
 
 const address = objectValidator(
   { ip, hostname: ifNonEmpty(dnsLabel), nodeName: ifSet(subdomain) },

@@ -1,9 +1,9 @@
 // Strategy for LimitRange. For each resource and type, min <= defaultRequest <= default <= max.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { compareQuantities, formatQuantity, type Quantity } from '../../apimachinery/quantity.js';
-import type { Kind } from '../kind.js';
-import type { StrategyContext } from '../resource.js';
-import { defaults, itemDefaults } from '../validation/defaults.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { compareQuantities, formatQuantity, type Quantity } from '../../apimachinery/quantity.ts';
+import type { Kind } from '../kind.ts';
+import type { StrategyContext } from '../resource.ts';
+import { defaults, itemDefaults } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
@@ -11,18 +11,18 @@ import {
   eachItem,
   type ObjectValidator,
   unique,
-} from '../validation/validators.js';
-import { getObject, getString } from '../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../validation/validation-context.js';
+} from '../validation/validators.ts';
+import { getObject, getString } from '../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../validation/validation-context.ts';
 import {
   addMissingResources,
   canonicalResourceList,
   quantityEntries,
   asQuantity,
-} from '../validation/quantities.js';
-import { containerResourceName, resourceName } from '../validation/resource-list.js';
-import { allowsOvercommit } from '../validation/resource-names.js';
-import { qualifiedName, stringWhere } from '../validation/value-validators.js';
+} from '../validation/quantities.ts';
+import { containerResourceName, resourceName } from '../validation/resource-list.ts';
+import { allowsOvercommit } from '../validation/resource-names.ts';
+import { qualifiedName, stringWhere } from '../validation/value-validators.ts';
 
 const lists = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
 type LimitListName = (typeof lists)[number];

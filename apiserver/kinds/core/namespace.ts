@@ -1,9 +1,9 @@
 // Strategy for Namespace. Each namespace is labeled with its name, and the `kubernetes` finalizer
 // blocks its removal until its contents are deleted.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { column, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   allOf,
@@ -11,7 +11,7 @@ import {
   eachItem,
   type ObjectValidator,
   createStatusValidator,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   copyField,
@@ -19,9 +19,9 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
-import { keepStatus } from '../validation/status.js';
-import { qualifiedName, stringWhere } from '../validation/value-validators.js';
+} from '../../apimachinery/field-accessors.ts';
+import { keepStatus } from '../validation/status.ts';
+import { qualifiedName, stringWhere } from '../validation/value-validators.ts';
 
 const nameLabel = 'kubernetes.io/metadata.name';
 const finalizer = 'kubernetes';

@@ -1,8 +1,8 @@
 // Strategy for Node. Unlike most kinds, it keeps its status on create, because kubelets register
 // with one.
-import { isJsonObject, stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
-import { quote } from '../../apimachinery/api-error.js';
-import { validateLabelValue } from '../../apimachinery/validation/names.js';
+import { isJsonObject, stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { quote } from '../../apimachinery/api-error.ts';
+import { validateLabelValue } from '../../apimachinery/validation/names.ts';
 import {
   ageColumn,
   column,
@@ -13,9 +13,9 @@ import {
   stringCell,
   scalarOr,
   wideColumn,
-} from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaultObject, defaults, omitEmpty, whenEmpty } from '../validation/defaults.js';
+} from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaultObject, defaults, omitEmpty, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -25,7 +25,7 @@ import {
   eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -34,15 +34,15 @@ import {
   getStrings,
   decodedEqual,
   isSet,
-} from '../../apimachinery/field-accessors.js';
-import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
-import { checkResourceQuantity } from '../validation/resource-list.js';
-import { keepStatus } from '../validation/status.js';
-import { stringFormat, listWhere, cidr, qualifiedName } from '../validation/value-validators.js';
-import { cidrFamily } from '../networking/service-cidr.js';
-import { cidrWarnings } from '../validation/address-warnings.js';
-import { taintEffect } from './pod/scheduling.js';
-import { sameValue } from '../validation/ratcheting.js';
+} from '../../apimachinery/field-accessors.ts';
+import { canonicalResourceList, quantityEntries } from '../validation/quantities.ts';
+import { checkResourceQuantity } from '../validation/resource-list.ts';
+import { keepStatus } from '../validation/status.ts';
+import { stringFormat, listWhere, cidr, qualifiedName } from '../validation/value-validators.ts';
+import { cidrFamily } from '../networking/service-cidr.ts';
+import { cidrWarnings } from '../validation/address-warnings.ts';
+import { taintEffect } from './pod/scheduling.ts';
+import { sameValue } from '../validation/ratcheting.ts';
 
 const nodeDefaults = defaults({
   spec: defaultObject({

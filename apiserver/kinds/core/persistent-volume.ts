@@ -1,30 +1,30 @@
 // Strategy for PersistentVolume (PV). A PV has exactly one volume source, which is immutable.
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { column, pairCell, stringCell, wideColumn, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import type { StrategyContext } from '../resource.js';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
+import { column, pairCell, stringCell, wideColumn, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import type { StrategyContext } from '../resource.ts';
 import {
   positiveStorageQuantity,
   accessModes,
   volumeMode,
-} from './persistent-volume-claim/claim-spec.js';
+} from './persistent-volume-claim/claim-spec.ts';
 import {
   formatAccessModes,
   getStorageClassName,
   formatVolumePhase,
-} from './persistent-volume-claim/columns.js';
-import { nodeSelector } from './pod/node-selector.js';
-import { pathWithoutBacksteps } from './pod/paths.js';
-import { formatDiff } from '../validation/diff.js';
-import { volumeSourceDefaults } from './pod/volume-defaults.js';
+} from './persistent-volume-claim/columns.ts';
+import { nodeSelector } from './pod/node-selector.ts';
+import { pathWithoutBacksteps } from './pod/paths.ts';
+import { formatDiff } from '../validation/diff.ts';
+import { volumeSourceDefaults } from './pod/volume-defaults.ts';
 import {
   volumeSourceMessages,
   sharedSources as shared,
   sourcesWithSecret,
   iscsiSource,
-} from './pod/volume-sources.js';
-import { exactlyOneOf, noneOf } from '../validation/union-validators.js';
-import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
+} from './pod/volume-sources.ts';
+import { exactlyOneOf, noneOf } from '../validation/union-validators.ts';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -38,7 +38,7 @@ import {
   immutableFields,
   stopAtFirstError,
   mustBeSet,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getOrCreateObject,
@@ -47,17 +47,17 @@ import {
   getStrings,
   withFieldsFrom,
   decodedEqual,
-} from '../../apimachinery/field-accessors.js';
-import { canonicalResourceList } from '../validation/quantities.js';
-import { persistentVolumeWarnings } from '../validation/deprecation-warnings.js';
-import { keepStatus } from '../validation/status.js';
+} from '../../apimachinery/field-accessors.ts';
+import { canonicalResourceList } from '../validation/quantities.ts';
+import { persistentVolumeWarnings } from '../validation/deprecation-warnings.ts';
+import { keepStatus } from '../validation/status.ts';
 import {
   csiDriverName,
   subdomain,
   dnsLabel,
   stringWhere,
   oneOf,
-} from '../validation/value-validators.js';
+} from '../validation/value-validators.ts';
 
 const secretReference = objectValidator({ name: mustBeNonEmpty(), namespace: mustBeNonEmpty() });
 const { cinder, storageos } = sourcesWithSecret(secretReference);

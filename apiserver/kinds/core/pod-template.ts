@@ -1,11 +1,11 @@
 // Strategy for PodTemplate. No built-in controller creates Pods from it.
-import { column, labelsCell, nameColumn, podTemplateColumns } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { templateDefaults } from './pod/defaults.js';
-import { podTemplateSpec } from './pod/template.js';
-import { defaults } from '../validation/defaults.js';
-import { createValidator } from '../validation/validators.js';
-import { podTemplateWarnings } from './pod/warnings.js';
+import { column, labelsCell, nameColumn, podTemplateColumns } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { templateDefaults } from './pod/defaults.ts';
+import { podTemplateSpec } from './pod/template.ts';
+import { defaults } from '../validation/defaults.ts';
+import { createValidator } from '../validation/validators.ts';
+import { podTemplateWarnings } from './pod/warnings.ts';
 
 export const podTemplate: Kind = {
   hasGeneration: true,

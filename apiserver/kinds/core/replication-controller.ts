@@ -1,22 +1,22 @@
 // Strategy for ReplicationController. Its selector is a plain label map, not a LabelSelector.
-import { labelsCell, podTemplateColumns, replicaColumns } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaultLabelsFromTemplate, templateDefaults, templateLabels } from './pod/defaults.js';
-import { longRunningTemplate, podTemplateSpec } from './pod/template.js';
-import { workloadWarnings } from './pod/warnings.js';
-import { validateReplicaStatus } from '../apps/replica-set.js';
-import { defaultObject, defaults } from '../validation/defaults.js';
+import { labelsCell, podTemplateColumns, replicaColumns } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaultLabelsFromTemplate, templateDefaults, templateLabels } from './pod/defaults.ts';
+import { longRunningTemplate, podTemplateSpec } from './pod/template.ts';
+import { workloadWarnings } from './pod/warnings.ts';
+import { validateReplicaStatus } from '../apps/replica-set.ts';
+import { defaultObject, defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
   ifSet,
   type ObjectValidator,
   evenIfUnset,
-} from '../validation/validators.js';
-import { isEmpty, isSet, getStringMap } from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
-import { checkSelectorMatchesTemplate } from '../validation/template-selector.js';
-import { notNegative } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { isEmpty, isSet, getStringMap } from '../../apimachinery/field-accessors.ts';
+import { withStatus } from '../validation/status.ts';
+import { checkSelectorMatchesTemplate } from '../validation/template-selector.ts';
+import { notNegative } from '../validation/value-validators.ts';
 
 const checkSelector: ObjectValidator = (spec, ctx) => {
   const matchLabels = getStringMap(spec, 'selector');

@@ -1,12 +1,12 @@
 // Strategy for ResourceQuota. Validates resource names, and that the scopes are compatible with the
 // resources and with each other.
 // See https://kubernetes.io/docs/concepts/policy/resource-quotas/#quota-scopes.
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
-import { compareQuantities, formatQuantity } from '../../apimachinery/quantity.js';
-import { asQuantity } from '../validation/quantities.js';
-import { column, objectAt, scalarOr, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaults } from '../validation/defaults.js';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { compareQuantities, formatQuantity } from '../../apimachinery/quantity.ts';
+import { asQuantity } from '../validation/quantities.ts';
+import { column, objectAt, scalarOr, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -16,21 +16,21 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   createStatusValidator,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
   getString,
   getStrings,
   listOrNull,
-} from '../../apimachinery/field-accessors.js';
-import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
-import { validateQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
-import { adviseResourceName, checkResourceQuantity } from '../validation/resource-list.js';
-import { withStatus } from '../validation/status.js';
-import type { ValidationContext } from '../validation/validation-context.js';
-import { stringFormat, alwaysInvalid } from '../validation/value-validators.js';
-import { equalJson } from '../../apimachinery/json/json.js';
+} from '../../apimachinery/field-accessors.ts';
+import { canonicalResourceList, quantityEntries } from '../validation/quantities.ts';
+import { validateQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.ts';
+import { adviseResourceName, checkResourceQuantity } from '../validation/resource-list.ts';
+import { withStatus } from '../validation/status.ts';
+import type { ValidationContext } from '../validation/validation-context.ts';
+import { stringFormat, alwaysInvalid } from '../validation/value-validators.ts';
+import { equalJson } from '../../apimachinery/json/json.ts';
 
 const podScopes = [
   'Terminating',

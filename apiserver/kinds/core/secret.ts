@@ -1,24 +1,24 @@
 // Strategy for Secret. Merges `stringData` into `data` and validates the keys that each type
 // requires.
-import { createMemberReader } from '../../apimachinery/json/member-reader.js';
-import { setKey } from '../../apimachinery/json/util.js';
-import { type JsonObject, jsonKind } from '../../apimachinery/kube-object.js';
-import { redacted } from '../../apimachinery/redacted.js';
-import { column, countCell, withNameAndAge, tableMetadata } from '../columns/cells.js';
-import { maxDataBytes, decodedBytes, frozenWhenImmutable } from './config-map.js';
-import type { Kind } from '../kind.js';
-import { dependingOn } from '../validation/union-validators.js';
-import { defaults, whenEmpty } from '../validation/defaults.js';
+import { createMemberReader } from '../../apimachinery/json/member-reader.ts';
+import { setKey } from '../../apimachinery/json/util.ts';
+import { type JsonObject, jsonKind } from '../../apimachinery/kube-object.ts';
+import { redacted } from '../../apimachinery/redacted.ts';
+import { column, countCell, withNameAndAge, tableMetadata } from '../columns/cells.ts';
+import { maxDataBytes, decodedBytes, frozenWhenImmutable } from './config-map.ts';
+import type { Kind } from '../kind.ts';
+import { dependingOn } from '../validation/union-validators.ts';
+import { defaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
   eachKey,
   type ObjectValidator,
   immutableFields,
-} from '../validation/validators.js';
-import { getObject, getString, getStringMap } from '../../apimachinery/field-accessors.js';
-import { configMapKey } from '../validation/value-validators.js';
-import { keyPairWarnings } from '../validation/key-pair.js';
+} from '../validation/validators.ts';
+import { getObject, getString, getStringMap } from '../../apimachinery/field-accessors.ts';
+import { configMapKey } from '../validation/value-validators.ts';
+import { keyPairWarnings } from '../validation/key-pair.ts';
 
 /** `stringData` is write-only and is never stored. */
 function mergeStringData(secret: JsonObject): void {

@@ -1,12 +1,12 @@
 // Strategy for ServiceAccount. It needs no validation beyond its schema.
-import { column, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { getObjects } from '../../apimachinery/field-accessors.js';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { getObjects } from '../../apimachinery/field-accessors.ts';
 import {
   deprecatedServiceAccountAnnotations,
   annotationWarnings,
-} from '../validation/deprecation-warnings.js';
+} from '../validation/deprecation-warnings.ts';
 
 /** Strips every field except `name` from the references in `secrets`. */
 function cleanSecretReferences(account: KubeObject): void {

@@ -1,10 +1,10 @@
 // Strategy for EndpointSlice.
-import { ownValue, equalJson } from '../../apimachinery/json/json.js';
-import { parseLegacyIp } from '../../apimachinery/ip.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { column, joinTruncated, scalarAt, scalarOr, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaults, itemDefaults } from '../validation/defaults.js';
+import { ownValue, equalJson } from '../../apimachinery/json/json.ts';
+import { parseLegacyIp } from '../../apimachinery/ip.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { column, joinTruncated, scalarAt, scalarOr, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaults, itemDefaults } from '../validation/defaults.ts';
 import {
   createValidator,
   type FieldValidator,
@@ -17,14 +17,14 @@ import {
   mustBeNonEmpty,
   unique,
   reportWithoutIndex,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObjects,
   isSet,
   getString,
   asStringMap,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/field-accessors.ts';
 import {
   canonicalIp,
   dnsLabel,
@@ -37,11 +37,11 @@ import {
   subdomain,
   stringWhere,
   strictIp,
-} from '../validation/value-validators.js';
-import { nonSpecialIp } from '../core/service/special-addresses.js';
-import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
-import { ipWarnings } from '../validation/address-warnings.js';
-import { untouched } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { nonSpecialIp } from '../core/service/special-addresses.ts';
+import { validateDns1123Subdomain } from '../../apimachinery/validation/names.ts';
+import { ipWarnings } from '../validation/address-warnings.ts';
+import { untouched } from '../validation/ratcheting.ts';
 
 // Converts EndpointSlices that old clusters stored as discovery.k8s.io/v1beta1, which has no `zone`
 // field.

@@ -1,7 +1,7 @@
 // Validators shared by the Dynamic Resource Allocation (DRA) kinds: attribute and capacity names,
 // pool names and binding conditions.
-import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { validateCIdentifier } from '../../apimachinery/validation/names.js';
+import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
+import { validateCIdentifier } from '../../apimachinery/validation/names.ts';
 import {
   allOf,
   type FieldValidator,
@@ -10,8 +10,8 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
-} from '../validation/validators.js';
-import { isEmpty, getStrings } from '../../apimachinery/field-accessors.js';
+} from '../validation/validators.ts';
+import { isEmpty, getStrings } from '../../apimachinery/field-accessors.ts';
 import {
   maxBytes,
   csiDriverName,
@@ -19,7 +19,7 @@ import {
   maxItems,
   qualifiedName,
   subdomain,
-} from '../validation/value-validators.js';
+} from '../validation/value-validators.ts';
 
 const shortName = allOf(maxBytes(32), stringFormat(validateCIdentifier));
 

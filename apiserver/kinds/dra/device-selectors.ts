@@ -1,13 +1,13 @@
 // Compiles the CEL selectors of DeviceClasses and ResourceClaims. frontdesk never evaluates them.
 // The API reference of CELDeviceSelector describes the variable `device`.
-import { getObject, getObjects, getString, isSet } from '../../apimachinery/field-accessors.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
-import { abstractType, formatCelType, mapOf, types, type Type } from '../../cel/checker/types.js';
-import { isSameType } from '../../cel/checker/type-params.js';
-import { CompileBudget } from '../../cel/compile-budget.js';
-import { compile, CompileError } from '../../cel/environment.js';
+import { getObject, getObjects, getString, isSet } from '../../apimachinery/field-accessors.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { invalid, type FieldError } from '../../apimachinery/validation/field-error.ts';
+import { abstractType, formatCelType, mapOf, types, type Type } from '../../cel/checker/types.ts';
+import { isSameType } from '../../cel/checker/type-params.ts';
+import { CompileBudget } from '../../cel/compile-budget.ts';
+import { compile, CompileError } from '../../cel/environment.ts';
 
 export const maxSelectorBytes = 10 * 1024;
 

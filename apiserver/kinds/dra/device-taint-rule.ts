@@ -1,21 +1,21 @@
 // Strategy for DeviceTaintRule (KEP-5055), which taints the devices that a selector matches without
 // a change to their ResourceSlices.
-import { getObject, getString } from '../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { column, withNameAndAge } from '../columns/cells.js';
-import { ageOf } from '../columns/duration.js';
-import type { Kind } from '../kind.js';
-import { metaConditions } from '../validation/meta-conditions.js';
-import { clearStatus, keepStatus } from '../validation/status.js';
+import { getObject, getString } from '../../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import { ageOf } from '../columns/duration.ts';
+import type { Kind } from '../kind.ts';
+import { metaConditions } from '../validation/meta-conditions.ts';
+import { clearStatus, keepStatus } from '../validation/status.ts';
 import {
   createValidator,
   evenIfUnset,
   ifSet,
   createStatusValidator,
-} from '../validation/validators.js';
-import { csiDriverName, dnsLabel, maxItems } from '../validation/value-validators.js';
-import { poolName } from './device-attributes.js';
-import { deviceTaint } from './resource-slice.js';
+} from '../validation/validators.ts';
+import { csiDriverName, dnsLabel, maxItems } from '../validation/value-validators.ts';
+import { poolName } from './device-attributes.ts';
+import { deviceTaint } from './resource-slice.ts';
 
 /** Sets `timeAdded` if it is missing, or if the effect changed and the client left it as it was. */
 function recordTimeAdded(rule: KubeObject, old: KubeObject | undefined, now: string): void {

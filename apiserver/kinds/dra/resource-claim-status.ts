@@ -1,14 +1,14 @@
 // Validates the status of a ResourceClaim: its allocation, its consumers (`reservedFor`) and the
 // device status that drivers report.
-import { stringifyJson } from '../../apimachinery/json/json.js';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import { bindingConditions, poolName } from './device-attributes.js';
-import { nodeSelector } from '../core/pod/node-selector.js';
+} from '../../apimachinery/kube-object.ts';
+import { bindingConditions, poolName } from './device-attributes.ts';
+import { nodeSelector } from '../core/pod/node-selector.ts';
 import {
   createUpdateValidator,
   allOf,
@@ -22,15 +22,15 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
   isSet,
   getString,
   decodedEqual,
-} from '../../apimachinery/field-accessors.js';
-import { metaConditions } from '../validation/meta-conditions.js';
+} from '../../apimachinery/field-accessors.ts';
+import { metaConditions } from '../validation/meta-conditions.ts';
 import {
   maxBytes,
   csiDriverName,
@@ -39,7 +39,7 @@ import {
   interfaceAddress,
   maxItems,
   oneOf,
-} from '../validation/value-validators.js';
+} from '../validation/value-validators.ts';
 
 /**
  * Returns the names of all requests, and of `firstAvailable` subrequests as `request/subrequest`.

@@ -1,23 +1,23 @@
 // Strategies for the DRA kinds that request devices: DeviceClass, ResourceClaim and
 // ResourceClaimTemplate.
-import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
-import { column, withNameAndAge } from '../columns/cells.js';
+import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, withNameAndAge } from '../columns/cells.ts';
 import {
   validateResourceClaimStatus,
   dropDeallocatedDeviceStatus,
   opaqueDeviceConfig,
   requestNameRefs,
   deviceRequestNames,
-} from './resource-claim-status.js';
-import { deviceAttributeName } from './device-attributes.js';
+} from './resource-claim-status.ts';
+import { deviceAttributeName } from './device-attributes.ts';
 import {
   claimSelectorErrors,
   deviceClassSelectorErrors,
   maxSelectorBytes,
-} from './device-selectors.js';
-import type { Kind } from '../kind.js';
-import { dependingOn } from '../validation/union-validators.js';
-import { defaults, itemDefaults, defaultIf, whenEmpty } from '../validation/defaults.js';
+} from './device-selectors.ts';
+import type { Kind } from '../kind.ts';
+import { dependingOn } from '../validation/union-validators.ts';
+import { defaults, itemDefaults, defaultIf, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   allOf,
@@ -32,16 +32,16 @@ import {
   unique,
   fromRelease,
   mustBeNonEmpty,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
   getInt,
   isSet,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
-import { isExtendedResource } from '../validation/resource-names.js';
+} from '../../apimachinery/field-accessors.ts';
+import { withStatus } from '../validation/status.ts';
+import { isExtendedResource } from '../validation/resource-names.ts';
 import {
   dnsLabel,
   maxBytes,
@@ -52,9 +52,9 @@ import {
   alwaysInvalid,
   subdomain,
   stringWhere,
-} from '../validation/value-validators.js';
-import { templateMeta } from '../core/persistent-volume-claim/claim-spec.js';
-import { untouched } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { templateMeta } from '../core/persistent-volume-claim/claim-spec.ts';
+import { untouched } from '../validation/ratcheting.ts';
 
 function formatClaimState(claim: JsonObject): string {
   const states: string[] = [];

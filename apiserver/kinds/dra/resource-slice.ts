@@ -1,16 +1,16 @@
 // Strategy for ResourceSlice, in which a DRA driver publishes devices and the nodes that can access
 // them. The driver, pool and node are immutable, because the NodeRestriction admission plugin
 // checks a node's ownership of a slice only on create and delete.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, withNameAndAge } from '../columns/cells.js';
-import { bindingConditions, deviceAttributeName, poolName } from './device-attributes.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import { bindingConditions, deviceAttributeName, poolName } from './device-attributes.ts';
 import {
   consumesCounters,
   sharedCounters,
   checkCounterReferences,
   checkRequestPolicies,
-} from './shared-counters.js';
-import type { Kind } from '../kind.js';
+} from './shared-counters.ts';
+import type { Kind } from '../kind.ts';
 import {
   createValidator,
   allOf,
@@ -25,14 +25,14 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
   getBool,
   getString,
   isSet,
-} from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/field-accessors.ts';
 import {
   atLeast,
   maxBytes,
@@ -44,8 +44,8 @@ import {
   qualifiedName,
   subdomain,
   stringWhere,
-} from '../validation/value-validators.js';
-import { nodeSelector } from '../core/pod/node-selector.js';
+} from '../validation/value-validators.ts';
+import { nodeSelector } from '../core/pod/node-selector.ts';
 
 const sliceNodeFields = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
 const deviceNodeFields = ['nodeName', 'nodeSelector', 'allNodes'] as const;

@@ -6,8 +6,8 @@ import {
   formatQuantity,
   quantityValue,
   type Quantity,
-} from '../../apimachinery/quantity.js';
-import { isJsonObject } from '../../apimachinery/kube-object.js';
+} from '../../apimachinery/quantity.ts';
+import { isJsonObject } from '../../apimachinery/kube-object.ts';
 import {
   type FieldValidator,
   objectValidator,
@@ -18,7 +18,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -26,9 +26,9 @@ import {
   getString,
   isEmpty,
   isSet,
-} from '../../apimachinery/field-accessors.js';
-import { asQuantity } from '../validation/quantities.js';
-import { dnsLabel, maxItems } from '../validation/value-validators.js';
+} from '../../apimachinery/field-accessors.ts';
+import { asQuantity } from '../validation/quantities.ts';
+import { dnsLabel, maxItems } from '../validation/value-validators.ts';
 
 const maxCounters = 32;
 

@@ -1,10 +1,10 @@
 // The bootstrap FlowSchemas and PriorityLevelConfigurations of API Priority and Fairness
 // (KEP-1040). FlowSchemas are listed in matching order. The APF request filter uses them, and a
 // controller keeps the stored objects up to date.
-import { equalJson } from '../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
-import type { ObjectValidator } from '../validation/validators.js';
-import { getObject, getString } from '../../apimachinery/field-accessors.js';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.ts';
+import type { ObjectValidator } from '../validation/validators.ts';
+import { getObject, getString } from '../../apimachinery/field-accessors.ts';
 
 type Level = readonly [shares: number, lendablePercent: number, queues: number, handSize: number];
 

@@ -1,7 +1,7 @@
 // Strategy for FlowSchema, which assigns requests to an API Priority and Fairness (APF) priority
 // level.
-import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { notSupported } from '../../apimachinery/validation/field-error.js';
+import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
+import { notSupported } from '../../apimachinery/validation/field-error.ts';
 import {
   ageColumn,
   column,
@@ -10,9 +10,9 @@ import {
   numberCell,
   stringCell,
   scalarOr,
-} from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
+} from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   type FieldValidator,
@@ -24,7 +24,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
   createStatusValidator,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getBool,
   getInt,
@@ -32,9 +32,9 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
-import { checkMandatorySpec } from './bootstrap-config.js';
+} from '../../apimachinery/field-accessors.ts';
+import { withStatus } from '../validation/status.ts';
+import { checkMandatorySpec } from './bootstrap-config.ts';
 import {
   atLeast,
   atMost,
@@ -43,8 +43,8 @@ import {
   wildcardAlone,
   subdomain,
   stringFormat,
-} from '../validation/value-validators.js';
-import { validateDns1123Label } from '../../apimachinery/validation/names.js';
+} from '../validation/value-validators.ts';
+import { validateDns1123Label } from '../../apimachinery/validation/names.ts';
 
 const verbs = [
   'create',

@@ -1,10 +1,10 @@
 // Strategy for PriorityLevelConfiguration, the concurrency limit and queuing of an APF priority
 // level.
-import { column, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import type { Column } from '../resource.js';
-import { dependingOn, noneOf } from '../validation/union-validators.js';
-import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import type { Column } from '../resource.ts';
+import { dependingOn, noneOf } from '../validation/union-validators.ts';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
@@ -14,11 +14,11 @@ import {
   evenIfUnset,
   unique,
   createStatusValidator,
-} from '../validation/validators.js';
-import { getInt, isSet, getString } from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
-import { checkMandatorySpec } from './bootstrap-config.js';
-import { atLeast, atMost, between, oneOf } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { getInt, isSet, getString } from '../../apimachinery/field-accessors.ts';
+import { withStatus } from '../validation/status.ts';
+import { checkMandatorySpec } from './bootstrap-config.ts';
+import { atLeast, atMost, between, oneOf } from '../validation/value-validators.ts';
 
 const positive = atLeast(1, 'must be positive');
 

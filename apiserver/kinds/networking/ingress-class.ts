@@ -1,11 +1,11 @@
 // Strategy for IngressClass, which names an Ingress controller and its parameters.
-import { qualifiedName } from '../../apimachinery/api-error.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, objectAt, scalarAt, withNameAndAge } from '../columns/cells.js';
-import { typedObjectReference } from './ingress.js';
-import type { Kind } from '../kind.js';
-import { dependingOn, noneOf } from '../validation/union-validators.js';
-import { defaults } from '../validation/defaults.js';
+import { qualifiedName } from '../../apimachinery/api-error.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, objectAt, scalarAt, withNameAndAge } from '../columns/cells.ts';
+import { typedObjectReference } from './ingress.ts';
+import type { Kind } from '../kind.ts';
+import { dependingOn, noneOf } from '../validation/union-validators.ts';
+import { defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -13,9 +13,9 @@ import {
   mustBeSet,
   mustBeNonEmpty,
   evenIfUnset,
-} from '../validation/validators.js';
-import { isSet, getString } from '../../apimachinery/field-accessors.js';
-import { maxBytes, dnsLabel, domainPath, oneOf } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { isSet, getString } from '../../apimachinery/field-accessors.ts';
+import { maxBytes, dnsLabel, domainPath, oneOf } from '../validation/value-validators.ts';
 
 const parameters = objectValidator(
   typedObjectReference,

@@ -1,11 +1,11 @@
 // Strategy for Ingress, which routes hosts and paths to Service or resource backends.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   validateHttpPath,
   validateWildcardDns1123Subdomain,
-} from '../../apimachinery/validation/names.js';
-import { column, stringCell, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
+} from '../../apimachinery/validation/names.ts';
+import { column, stringCell, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
 import {
   annotated,
   reportLevelsUp,
@@ -21,7 +21,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
   createStatusValidator,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -31,8 +31,8 @@ import {
   getOptionalString,
   getString,
   getStringMap,
-} from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
+} from '../../apimachinery/field-accessors.ts';
+import { withStatus } from '../validation/status.ts';
 import {
   dnsLabel,
   stringFormat,
@@ -41,11 +41,11 @@ import {
   portNumber,
   subdomain,
   dns1035Label,
-} from '../validation/value-validators.js';
-import { loadBalancerAddresses } from '../core/service/columns.js';
-import { loadBalancerIngress, notIp, loadBalancerWarnings } from '../core/service/load-balancer.js';
-import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { previouslyInvalid } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { loadBalancerAddresses } from '../core/service/columns.ts';
+import { loadBalancerIngress, notIp, loadBalancerWarnings } from '../core/service/load-balancer.ts';
+import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
+import { previouslyInvalid } from '../validation/ratcheting.ts';
 
 export const typedObjectReference = objectValidator({
   apiGroup: ifSet(subdomain),

@@ -1,7 +1,7 @@
 // Strategy for IPAddress, which records an allocated IP. The object's name is the address.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { column, nameColumn, objectAt, scalarAt } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, nameColumn, objectAt, scalarAt } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
 import {
   createValidator,
   objectValidator,
@@ -10,9 +10,9 @@ import {
   mustBeSet,
   mustBeNonEmpty,
   evenIfUnset,
-} from '../validation/validators.js';
-import { isSet } from '../../apimachinery/field-accessors.js';
-import { canonicalIp, pathSegment, subdomain, strictIp } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { isSet } from '../../apimachinery/field-accessors.ts';
+import { canonicalIp, pathSegment, subdomain, strictIp } from '../validation/value-validators.ts';
 
 const parent = objectValidator({
   group: ifNonEmpty(subdomain),

@@ -1,8 +1,8 @@
 // Strategy for NetworkPolicy.
-import { cidrContains, parseLegacyCidr } from '../../apimachinery/ip.js';
-import { column, selectorCell, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaultObject, defaults, itemDefaults, whenEmpty } from '../validation/defaults.js';
+import { cidrContains, parseLegacyCidr } from '../../apimachinery/ip.ts';
+import { column, selectorCell, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaultObject, defaults, itemDefaults, whenEmpty } from '../validation/defaults.ts';
 import {
   annotated,
   createValidator,
@@ -11,14 +11,14 @@ import {
   eachItem,
   mustBeNonEmpty,
   stopAtFirstError,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObjects,
   isSet,
   getOptionalInt,
   getString,
   getStrings,
-} from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/field-accessors.ts';
 import {
   labelSelector,
   listWhere,
@@ -26,9 +26,9 @@ import {
   cidr,
   portReference,
   portNumber,
-} from '../validation/value-validators.js';
-import { cidrWarnings } from '../validation/address-warnings.js';
-import { sameValue } from '../validation/ratcheting.js';
+} from '../validation/value-validators.ts';
+import { cidrWarnings } from '../validation/address-warnings.ts';
+import { sameValue } from '../validation/ratcheting.ts';
 
 const port = objectValidator({ protocol: ifSet(oneOf('TCP', 'UDP', 'SCTP')) }, (port, ctx) => {
   const number = port['port'];

@@ -1,19 +1,19 @@
 // Strategy for ServiceCIDR, which provides cluster IPs from one range, or from one range per IP
 // family.
-import { parseLegacyCidr } from '../../apimachinery/ip.js';
-import type { Json } from '../../apimachinery/kube-object.js';
-import { column, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
+import { parseLegacyCidr } from '../../apimachinery/ip.ts';
+import type { Json } from '../../apimachinery/kube-object.ts';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
 import {
   createValidator,
   createUpdateValidator,
   eachItem,
   mustBeNonEmpty,
   evenIfUnset,
-} from '../validation/validators.js';
-import { getStrings, listOrNull } from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
-import { canonicalCidr, maxItems, listWhere, strictCidr } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { getStrings, listOrNull } from '../../apimachinery/field-accessors.ts';
+import { withStatus } from '../validation/status.ts';
+import { canonicalCidr, maxItems, listWhere, strictCidr } from '../validation/value-validators.ts';
 
 /** Blocks the deletion of a ServiceCIDR while any of its addresses is allocated. */
 export const serviceCidrFinalizer = 'networking.k8s.io/service-cidr-finalizer';

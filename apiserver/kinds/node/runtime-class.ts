@@ -1,9 +1,9 @@
 // Strategy for RuntimeClass, which specifies a container runtime handler and its Pod overhead.
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { column, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { resourceLimits } from '../core/pod/resources.js';
-import { toleration } from '../core/pod/scheduling.js';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { resourceLimits } from '../core/pod/resources.ts';
+import { toleration } from '../core/pod/scheduling.ts';
 import {
   createValidator,
   type FieldValidator,
@@ -13,10 +13,10 @@ import {
   eachItem,
   fromRelease,
   reportAs,
-} from '../validation/validators.js';
-import { getStringMap } from '../../apimachinery/field-accessors.js';
-import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
-import { dnsLabel, labels } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { getStringMap } from '../../apimachinery/field-accessors.ts';
+import { nodeLabelDeprecation } from '../validation/deprecation-warnings.ts';
+import { dnsLabel, labels } from '../validation/value-validators.ts';
 
 /** Rejects a toleration that is identical to an earlier one in the list. */
 const uniqueToleration: FieldValidator = (toleration, ctx) => {

@@ -1,13 +1,13 @@
 // Strategy for PodDisruptionBudget, which may set `minAvailable` or `maxUnavailable` but not both.
-import { atMost100Percent, intOrPercent } from '../validation/int-or-percent.js';
-import { column, integerColumn, stringCell, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { createValidator, objectValidator } from '../validation/validators.js';
-import { isSet, asStringMap, getObjects } from '../../apimachinery/field-accessors.js';
-import { validateStatusConditions } from '../validation/meta-conditions.js';
-import { statusCountersValidator, withStatus } from '../validation/status.js';
-import { labelSelector } from '../validation/value-validators.js';
-import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { atMost100Percent, intOrPercent } from '../validation/int-or-percent.ts';
+import { column, integerColumn, stringCell, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { createValidator, objectValidator } from '../validation/validators.ts';
+import { isSet, asStringMap, getObjects } from '../../apimachinery/field-accessors.ts';
+import { validateStatusConditions } from '../validation/meta-conditions.ts';
+import { statusCountersValidator, withStatus } from '../validation/status.ts';
+import { labelSelector } from '../validation/value-validators.ts';
+import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
 
 // Converts PodDisruptionBudgets that old clusters stored as policy/v1beta1. An empty selector
 // selects no Pods in v1beta1, and all Pods in v1. kube-apiserver expresses the meaning of the other

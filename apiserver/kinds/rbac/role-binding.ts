@@ -1,15 +1,15 @@
 // Strategies for RoleBinding and ClusterRoleBinding.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { column, pairCell, scalarAt, wideColumn, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { dependingOn } from '../validation/union-validators.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { column, pairCell, scalarAt, wideColumn, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { dependingOn } from '../validation/union-validators.ts';
 import {
   defaultObject,
   defaults,
   itemDefaults,
   defaultIf,
   whenEmpty,
-} from '../validation/defaults.js';
+} from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -20,9 +20,9 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   evenIfUnset,
-} from '../validation/validators.js';
-import { getObject, getObjects, decodedEqual } from '../../apimachinery/field-accessors.js';
-import { oneOf, pathSegment, subdomain } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { getObject, getObjects, decodedEqual } from '../../apimachinery/field-accessors.ts';
+import { oneOf, pathSegment, subdomain } from '../validation/value-validators.ts';
 
 const group = 'rbac.authorization.k8s.io';
 

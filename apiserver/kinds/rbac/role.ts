@@ -1,14 +1,14 @@
 // Strategies for Role and ClusterRole.
-import type { Kind } from '../kind.js';
+import type { Kind } from '../kind.ts';
 import {
   createValidator,
   type FieldValidator,
   objectValidator,
   eachItem,
   mustBeNonEmpty,
-} from '../validation/validators.js';
-import { isEmpty, getStrings } from '../../apimachinery/field-accessors.js';
-import { labelSelector } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { isEmpty, getStrings } from '../../apimachinery/field-accessors.ts';
+import { labelSelector } from '../validation/value-validators.ts';
 
 const policyRule = (isNamespaced: boolean): FieldValidator =>
   objectValidator(

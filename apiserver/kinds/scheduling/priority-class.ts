@@ -1,17 +1,17 @@
 // Strategy for PriorityClass. Names that start with `system-` are reserved.
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { ageColumn, column, integerColumn, nameColumn } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { defaults } from '../validation/defaults.js';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { ageColumn, column, integerColumn, nameColumn } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
   mustBeNonEmpty,
   immutableFields,
   type ObjectValidator,
-} from '../validation/validators.js';
-import { getBool, getInt, getString } from '../../apimachinery/field-accessors.js';
-import { oneOf } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { getBool, getInt, getString } from '../../apimachinery/field-accessors.ts';
+import { oneOf } from '../validation/value-validators.ts';
 
 const maxUserPriority = 1_000_000_000;
 const systemClasses: Readonly<Record<string, number>> = {

@@ -1,9 +1,9 @@
 // Strategy for CSIDriver, which is named after the CSI driver that it describes.
-import { equalJson } from '../../apimachinery/json/json.js';
-import { column, scalarAt, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import type { Column } from '../resource.js';
-import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import { column, scalarAt, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import type { Column } from '../resource.ts';
+import { defaultObject, defaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   reportWithoutIndex,
@@ -12,7 +12,7 @@ import {
   immutable,
   eachItem,
   unique,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -21,8 +21,8 @@ import {
   isSet,
   getStrings,
   decodedEqual,
-} from '../../apimachinery/field-accessors.js';
-import { atLeast, atMost, oneOf } from '../validation/value-validators.js';
+} from '../../apimachinery/field-accessors.ts';
+import { atLeast, atMost, oneOf } from '../validation/value-validators.ts';
 
 const driver = objectValidator(
   {

@@ -1,7 +1,7 @@
 // Strategy for CSINode, which lists the CSI drivers installed on a node.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { countCell, integerColumn, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { countCell, integerColumn, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
 import {
   reportLevelsUp,
   createValidator,
@@ -13,20 +13,20 @@ import {
   type ObjectValidator,
   unique,
   allOf,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObjects,
   getString,
   getStrings,
   decodedEqual,
   withFieldsFrom,
-} from '../../apimachinery/field-accessors.js';
+} from '../../apimachinery/field-accessors.ts';
 import {
   csiDriverName,
   notNegative,
   qualifiedName,
   stringWhere,
-} from '../validation/value-validators.js';
+} from '../validation/value-validators.ts';
 
 const driver = objectValidator(
   {

@@ -1,11 +1,11 @@
 // Strategy for CSIStorageCapacity, the capacity of a StorageClass in one topology segment.
-import { getObject } from '../../apimachinery/field-accessors.js';
-import type { Kind } from '../kind.js';
-import { defaults } from '../validation/defaults.js';
-import { nodeLabelSelectorWarnings } from '../validation/deprecation-warnings.js';
-import { createValidator, objectValidator, immutable } from '../validation/validators.js';
-import { canonicalQuantity } from '../validation/quantities.js';
-import { labelSelector, quantityNotNegative, subdomain } from '../validation/value-validators.js';
+import { getObject } from '../../apimachinery/field-accessors.ts';
+import type { Kind } from '../kind.ts';
+import { defaults } from '../validation/defaults.ts';
+import { nodeLabelSelectorWarnings } from '../validation/deprecation-warnings.ts';
+import { createValidator, objectValidator, immutable } from '../validation/validators.ts';
+import { canonicalQuantity } from '../validation/quantities.ts';
+import { labelSelector, quantityNotNegative, subdomain } from '../validation/value-validators.ts';
 
 const capacity = objectValidator({
   storageClassName: subdomain,

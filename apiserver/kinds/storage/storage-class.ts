@@ -1,11 +1,11 @@
 // Strategy for StorageClass. The fields that determine provisioning are immutable.
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type KubeObject, stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { ageColumn, column, nameColumn, objectAt, scalarAt, stringCell } from '../columns/cells.js';
-import { defaultStorageClassAnnotations } from '../default-class.js';
-import type { Kind } from '../kind.js';
-import type { Column } from '../resource.js';
-import { defaults } from '../validation/defaults.js';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type KubeObject, stringOrEmpty } from '../../apimachinery/kube-object.ts';
+import { ageColumn, column, nameColumn, objectAt, scalarAt, stringCell } from '../columns/cells.ts';
+import { defaultStorageClassAnnotations } from '../default-class.ts';
+import type { Kind } from '../kind.ts';
+import type { Column } from '../resource.ts';
+import { defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -19,7 +19,7 @@ import {
   unique,
   ifNonEmpty,
   ifSet,
-} from '../validation/validators.js';
+} from '../validation/validators.ts';
 import {
   getObjects,
   getBool,
@@ -27,10 +27,10 @@ import {
   getString,
   asStringMap,
   decodedEqual,
-} from '../../apimachinery/field-accessors.js';
-import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
-import { qualifiedName, oneOf } from '../validation/value-validators.js';
-import { wasSentEmpty } from '../../schema/empty-collections.js';
+} from '../../apimachinery/field-accessors.ts';
+import { nodeLabelDeprecation } from '../validation/deprecation-warnings.ts';
+import { qualifiedName, oneOf } from '../validation/value-validators.ts';
+import { wasSentEmpty } from '../../schema/empty-collections.ts';
 
 const maxParametersBytes = 256 * 1024;
 const maxParameters = 512;

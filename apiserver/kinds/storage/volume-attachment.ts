@@ -1,8 +1,8 @@
 // Strategy for VolumeAttachment, which asks a driver to attach a named or inline volume to a node.
-import { column, withNameAndAge } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
-import { volumeSourceDefaults } from '../core/pod/volume-defaults.js';
-import { defaults } from '../validation/defaults.js';
+import { column, withNameAndAge } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
+import { volumeSourceDefaults } from '../core/pod/volume-defaults.ts';
+import { defaults } from '../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
@@ -13,12 +13,12 @@ import {
   evenIfUnset,
   createStatusValidator,
   type FieldValidator,
-} from '../validation/validators.js';
-import { getBool, isSet } from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
-import { between, csiDriverName, subdomain } from '../validation/value-validators.js';
-import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { inlineVolumeSpec } from '../core/persistent-volume.js';
+} from '../validation/validators.ts';
+import { getBool, isSet } from '../../apimachinery/field-accessors.ts';
+import { withStatus } from '../validation/status.ts';
+import { between, csiDriverName, subdomain } from '../validation/value-validators.ts';
+import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
+import { inlineVolumeSpec } from '../core/persistent-volume.ts';
 
 const source = stopAtFirstError(
   objectValidator((source, ctx) => {

@@ -1,18 +1,18 @@
 // Strategy for VolumeAttributesClass, a set of parameters that can be applied to a volume in use.
-import { ageColumn, column } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
+import { ageColumn, column } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
 import {
   createValidator,
   createUpdateValidator,
   objectValidator,
-} from '../validation/validators.js';
-import { isEmpty } from '../../apimachinery/field-accessors.js';
+} from '../validation/validators.ts';
+import { isEmpty } from '../../apimachinery/field-accessors.ts';
 import {
   classNameColumn,
   provisionerName,
   storageParameters,
   updatesForbidden,
-} from './storage-class.js';
+} from './storage-class.ts';
 
 const attributesClass = objectValidator({
   driverName: provisionerName,

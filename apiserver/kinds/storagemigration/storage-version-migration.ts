@@ -1,9 +1,9 @@
 // Strategy for StorageVersionMigration, which asks the migration controller to rewrite all objects
 // of a resource in the current storage version. Kubernetes 1.37 serves v1 by default, and v1beta1
 // is served only if it is enabled.
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { column, nameColumn } from '../columns/cells.js';
-import type { Kind } from '../kind.js';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.ts';
+import { column, nameColumn } from '../columns/cells.ts';
+import type { Kind } from '../kind.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -12,11 +12,11 @@ import {
   type ObjectValidator,
   evenIfUnset,
   immutableFields,
-} from '../validation/validators.js';
-import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
-import { metaConditions } from '../validation/meta-conditions.js';
-import { withStatus, isConditionTrue } from '../validation/status.js';
-import { dns1035Label, subdomain } from '../validation/value-validators.js';
+} from '../validation/validators.ts';
+import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.ts';
+import { metaConditions } from '../validation/meta-conditions.ts';
+import { withStatus, isConditionTrue } from '../validation/status.ts';
+import { dns1035Label, subdomain } from '../validation/value-validators.ts';
 
 /** Returns the qualified resource name, such as `widgets.example.com`. */
 export function migratedResource(migration: JsonObject): string {

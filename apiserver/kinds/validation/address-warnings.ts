@@ -1,14 +1,14 @@
 // Warnings about IP addresses and CIDRs that are accepted, but ambiguous or not canonical (KEP-4858).
-import { quote } from '../../apimachinery/api-error.js';
+import { quote } from '../../apimachinery/api-error.ts';
 import {
   parseLegacyIp,
   formatIp,
   parseLegacyCidr,
   cidrRange,
   parseCidr,
-} from '../../apimachinery/ip.js';
-import { type JsonObject, type Json, isJsonObject } from '../../apimachinery/kube-object.js';
-import { type Release, defaultRelease } from '../../releases/release.js';
+} from '../../apimachinery/ip.ts';
+import { type JsonObject, type Json, isJsonObject } from '../../apimachinery/kube-object.ts';
+import { type Release, defaultRelease } from '../../releases/release.ts';
 
 /** A request can hold far more addresses than a response can hold warnings. */
 const maxAddresses = 1000;

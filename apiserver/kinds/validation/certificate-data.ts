@@ -2,7 +2,7 @@
 // CertificateSigningRequest. An issued certificate must be base64-encoded PEM in which every block
 // is an X.509 CERTIFICATE without headers. Text between blocks is ignored (RFC 7468 §5.2).
 import { X509Certificate } from 'node:crypto';
-import { pemBlocks } from '../../apimachinery/pem.js';
+import { pemBlocks } from '../../apimachinery/pem.ts';
 
 /** Returns an error message if the issued certificate is invalid. Empty input is valid. */
 export function validateIssuedCertificate(encoded: string): string | undefined {

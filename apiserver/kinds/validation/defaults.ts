@@ -15,10 +15,10 @@
 // A default that reads sibling fields sees the defaults of earlier entries. Defaulting must be
 // idempotent, because it runs again on every update.
 import assert from 'node:assert/strict';
-import { entityTooLarge } from '../../apimachinery/api-error.js';
-import { cloneJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { isZero } from '../../apimachinery/field-accessors.js';
+import { entityTooLarge } from '../../apimachinery/api-error.ts';
+import { cloneJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { isZero } from '../../apimachinery/field-accessors.ts';
 
 /**
  * Returns the defaulted value of a field, or undefined to delete the field. May mutate objects and

@@ -1,9 +1,9 @@
 // Warnings about deprecated labels, annotations and volume sources, in kube-apiserver's wording.
-import { ownValue } from '../../apimachinery/json/json.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { isIntegerQuantity } from '../../apimachinery/quantity.js';
-import { getObject, getObjects, isSet, getString } from '../../apimachinery/field-accessors.js';
-import { asQuantity } from './quantities.js';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { isIntegerQuantity } from '../../apimachinery/quantity.ts';
+import { getObject, getObjects, isSet, getString } from '../../apimachinery/field-accessors.ts';
+import { asQuantity } from './quantities.ts';
 
 const deprecatedNodeLabels: Readonly<Record<string, string>> = {
   'beta.kubernetes.io/arch': 'deprecated since v1.14; use "kubernetes.io/arch" instead',

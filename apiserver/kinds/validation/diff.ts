@@ -1,7 +1,7 @@
 // Formats a human-readable diff of two JSON values as `- path: old` and `+ path: new` lines.
-import { equalJson, ownValue } from '../../apimachinery/json/json.js';
-import { type Json, isJsonObject } from '../../apimachinery/kube-object.js';
-import { comparatorForField, decodedEqual } from '../../apimachinery/field-accessors.js';
+import { equalJson, ownValue } from '../../apimachinery/json/json.ts';
+import { type Json, isJsonObject } from '../../apimachinery/kube-object.ts';
+import { comparatorForField, decodedEqual } from '../../apimachinery/field-accessors.ts';
 
 /**
  * Describes differences to ignore, as a predicate on both values or as a tree of field names. For a

@@ -1,9 +1,9 @@
 // Validators for IntOrString fields that hold a count or a percentage of the replicas, such as
 // maxUnavailable and maxSurge.
-import type { Json } from '../../apimachinery/kube-object.js';
-import { validatePercent } from '../../apimachinery/validation/names.js';
-import { skipsAbsent } from './validators.js';
-import { stringFormat, notNegative } from './value-validators.js';
+import type { Json } from '../../apimachinery/kube-object.ts';
+import { validatePercent } from '../../apimachinery/validation/names.ts';
+import { skipsAbsent } from './validators.ts';
+import { stringFormat, notNegative } from './value-validators.ts';
 
 const percent = stringFormat(validatePercent);
 

@@ -1,7 +1,7 @@
 // Checks the certificate and key of a TLS Secret, in the words of Go's tls.X509KeyPair.
 import { createPrivateKey } from 'node:crypto';
-import { pemBlocks } from '../../apimachinery/pem.js';
-import { parseCertificate } from './certificate-data.js';
+import { pemBlocks } from '../../apimachinery/pem.ts';
+import { parseCertificate } from './certificate-data.ts';
 
 const isKeyLabel = (label: string): boolean => /(^| )PRIVATE KEY$/.test(label);
 const blocksOf = (encoded: string) => [

@@ -1,6 +1,6 @@
 // Decides which permission lets a kubelet client CSR be approved automatically: the requester must
 // be allowed to `create` one of these subresources of certificatesigningrequests.
-import type { CertificateRequest } from '../../pki/csr.js';
+import type { CertificateRequest } from '../../pki/csr.ts';
 
 export type CsrApprovalSubresource = 'selfnodeclient' | 'nodeclient';
 

@@ -1,5 +1,5 @@
 // Validates lists of metav1.Condition, which most newer kinds use for `status.conditions`.
-import { validateConditionReason } from '../../apimachinery/validation/names.js';
+import { validateConditionReason } from '../../apimachinery/validation/names.ts';
 import {
   objectValidator,
   eachItem,
@@ -7,8 +7,8 @@ import {
   mustBeNonEmpty,
   unique,
   createStatusValidator,
-} from './validators.js';
-import { atLeast, maxBytes, stringFormat, oneOf, qualifiedName } from './value-validators.js';
+} from './validators.ts';
+import { atLeast, maxBytes, stringFormat, oneOf, qualifiedName } from './value-validators.ts';
 
 const condition = objectValidator({
   type: [unique, qualifiedName],

@@ -1,14 +1,14 @@
 // Parses and canonicalizes quantities and ResourceLists (`limits`, `requests`, `capacity`, `hard`).
 // Parsed quantities are cached, because clusters use few distinct values (`100m`, `1Gi`).
-import { setKey } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { setKey } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   formatQuantity,
   roundToMilli,
   parseQuantity,
   type Quantity,
-} from '../../apimachinery/quantity.js';
-import { throwIfTooManyItems } from './defaults.js';
+} from '../../apimachinery/quantity.ts';
+import { throwIfTooManyItems } from './defaults.ts';
 
 interface ParsedQuantity {
   readonly quantity: Quantity;

@@ -4,20 +4,20 @@ import {
   isIntegerQuantity,
   quantityValue,
   type Quantity,
-} from '../../apimachinery/quantity.js';
-import { isJsonObject } from '../../apimachinery/kube-object.js';
-import { type FieldValidator, skipsAbsent } from './validators.js';
-import type { ValidationContext } from './validation-context.js';
-import { isNegative, asQuantity } from './quantities.js';
+} from '../../apimachinery/quantity.ts';
+import { isJsonObject } from '../../apimachinery/kube-object.ts';
+import { type FieldValidator, skipsAbsent } from './validators.ts';
+import type { ValidationContext } from './validation-context.ts';
+import { isNegative, asQuantity } from './quantities.ts';
 import {
   validateContainerResourceName,
   isHugePages,
   validateResourceName,
   isIntegerResource,
-} from './resource-names.js';
-import { stringFormat } from './value-validators.js';
-import { validateQualifiedName } from '../../apimachinery/validation/names.js';
-import type { ErrorNotes } from '../../apimachinery/validation/field-error.js';
+} from './resource-names.ts';
+import { stringFormat } from './value-validators.ts';
+import { validateQualifiedName } from '../../apimachinery/validation/names.ts';
+import type { ErrorNotes } from '../../apimachinery/validation/field-error.ts';
 
 /** Requires a non-negative quantity, and an integer for resources that cannot be divided. */
 export function checkResourceQuantity(

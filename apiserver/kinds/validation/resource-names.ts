@@ -1,5 +1,5 @@
 // Classifies and validates the names of compute and quota resources.
-import { validateQualifiedName, type NameCheck } from '../../apimachinery/validation/names.js';
+import { validateQualifiedName, type NameCheck } from '../../apimachinery/validation/names.ts';
 
 const containerNames = new Set(['cpu', 'memory', 'ephemeral-storage']);
 

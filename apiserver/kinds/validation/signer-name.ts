@@ -1,10 +1,10 @@
 // Validates signer names such as `example.com/signer`: a domain of at least two labels, and a path.
-import { stringOrEmpty } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
 import {
   validateDns1123Label,
   validateDns1123Subdomain,
-} from '../../apimachinery/validation/names.js';
-import { type FieldValidator, mustBeNonEmpty } from './validators.js';
+} from '../../apimachinery/validation/names.ts';
+import { type FieldValidator, mustBeNonEmpty } from './validators.ts';
 
 /** The signer of kubelet client certificates, which a controller may approve automatically. */
 export const kubeletClientSigner = 'kubernetes.io/kube-apiserver-client-kubelet';

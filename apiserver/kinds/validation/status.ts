@@ -1,16 +1,16 @@
 // Strategy helpers for kinds with a status subresource. Status is cleared on create and preserved
 // on updates to the main resource.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Strategy } from '../resource.js';
-import { createUpdateValidator, objectValidator } from './validators.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Strategy } from '../resource.ts';
+import { createUpdateValidator, objectValidator } from './validators.ts';
 import {
   getObject,
   copyField,
   getInt,
   getOptionalInt,
   getObjects,
-} from '../../apimachinery/field-accessors.js';
-import { notNegative } from './value-validators.js';
+} from '../../apimachinery/field-accessors.ts';
+import { notNegative } from './value-validators.ts';
 
 export const isConditionTrue = (object: JsonObject, type: string): boolean =>
   getObjects(object, 'status', 'conditions').some(

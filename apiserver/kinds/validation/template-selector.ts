@@ -1,8 +1,8 @@
 // Validates that a workload's selector is not empty and matches the labels of its Pod template.
-import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
-import type { ObjectValidator } from './validators.js';
-import { getObject, isEmpty, getStringMap } from '../../apimachinery/field-accessors.js';
-import { labelSelector } from './value-validators.js';
+import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.ts';
+import type { ObjectValidator } from './validators.ts';
+import { getObject, isEmpty, getStringMap } from '../../apimachinery/field-accessors.ts';
+import { labelSelector } from './value-validators.ts';
 
 /** `kind` is spelled as in kube-apiserver's error message, such as `daemonset`. */
 export const selectsTemplate =

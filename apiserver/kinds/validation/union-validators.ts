@@ -1,13 +1,13 @@
 // Validators for unions and for fields that require or exclude each other.
-import { isSet } from '../../apimachinery/field-accessors.js';
-import { isJsonObject, stringOrEmpty } from '../../apimachinery/kube-object.js';
+import { isSet } from '../../apimachinery/field-accessors.ts';
+import { isJsonObject, stringOrEmpty } from '../../apimachinery/kube-object.ts';
 import {
   toValidator,
   objectValidator,
   type ValidatorTable,
   type ObjectValidator,
-} from './validators.js';
-import type { ErrorNotes } from '../../apimachinery/validation/field-error.js';
+} from './validators.ts';
+import type { ErrorNotes } from '../../apimachinery/validation/field-error.ts';
 
 /** Requires at least one of the fields. The error is reported on the first one. */
 export const atLeastOneOf =

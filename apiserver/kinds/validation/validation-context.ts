@@ -16,9 +16,9 @@ import {
   unsupported,
   maxFieldErrors,
   withNotes,
-} from '../../apimachinery/validation/field-error.js';
-import type { Json } from '../../apimachinery/kube-object.js';
-import { type Release, defaultRelease } from '../../releases/release.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { Json } from '../../apimachinery/kube-object.ts';
+import { type Release, defaultRelease } from '../../releases/release.ts';
 
 type PathSegment = string | number;
 

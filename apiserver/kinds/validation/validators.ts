@@ -19,17 +19,17 @@
 //
 // See value-validators.ts for scalars (`dnsLabel`, `oneOf`) and union-validators.ts for fields that
 // require or exclude each other.
-import type { ErrorNotes, FieldError } from '../../apimachinery/validation/field-error.js';
+import type { ErrorNotes, FieldError } from '../../apimachinery/validation/field-error.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import { isZero, valueAt, decodedEqual } from '../../apimachinery/field-accessors.js';
-import { ValidationContext } from './validation-context.js';
-import type { GateName } from '../../releases/gates.js';
-import type { Release } from '../../releases/release.js';
+} from '../../apimachinery/kube-object.ts';
+import { isZero, valueAt, decodedEqual } from '../../apimachinery/field-accessors.ts';
+import { ValidationContext } from './validation-context.ts';
+import type { GateName } from '../../releases/gates.ts';
+import type { Release } from '../../releases/release.ts';
 
 /** Validates one value and reports errors to `ctx`, which points at that value. */
 export interface FieldValidator<Scope = unknown> {

@@ -8,12 +8,12 @@ import {
   validateIp,
   validateLegacyIp,
   validateLegacyCidr,
-} from '../../apimachinery/ip.js';
-import { stringOrEmpty, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { validateAnnotations, validateLabels } from '../../apimachinery/validation/object-meta.js';
-import * as names from '../../apimachinery/validation/names.js';
-import { formatQuantity } from '../../apimachinery/quantity.js';
-import { validateLabelSelector } from '../../apimachinery/selectors/label-selector.js';
+} from '../../apimachinery/ip.ts';
+import { stringOrEmpty, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { validateAnnotations, validateLabels } from '../../apimachinery/validation/object-meta.ts';
+import * as names from '../../apimachinery/validation/names.ts';
+import { formatQuantity } from '../../apimachinery/quantity.ts';
+import { validateLabelSelector } from '../../apimachinery/selectors/label-selector.ts';
 import {
   allOf,
   type FieldValidator,
@@ -21,14 +21,14 @@ import {
   skipsAbsent,
   fromRelease,
   ifNonEmpty,
-} from './validators.js';
-import { asStringMap, getString } from '../../apimachinery/field-accessors.js';
-import { isNegative, asQuantity } from './quantities.js';
+} from './validators.ts';
+import { asStringMap, getString } from '../../apimachinery/field-accessors.ts';
+import { isNegative, asQuantity } from './quantities.ts';
 import {
   type ErrorNotes,
   type FieldError,
   invalid,
-} from '../../apimachinery/validation/field-error.js';
+} from '../../apimachinery/validation/field-error.ts';
 
 /** @param advise Explains an invalid value, if `check` builds on a format that has advice. */
 export function stringFormat(check: names.NameCheck, advise = check.advise): FieldValidator {

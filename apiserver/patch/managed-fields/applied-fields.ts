@@ -1,15 +1,15 @@
 // Computes the fields that a manager owns by applying a value: leaves, list items and map entries,
 // but not the structs and lists that contain them.
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   anything,
   type ListType,
   type MapType,
   type Type,
-} from '../../apimachinery/compiled-type.js';
-import { emptySet, createNode, type FieldSet, type MutableFieldSet } from './field-set.js';
-import { fieldPathElement } from './owned-fields.js';
-import { asList, asMap, resolveValueKind, groupItems, definedKeys } from './typed-value.js';
+} from '../../apimachinery/compiled-type.ts';
+import { emptySet, createNode, type FieldSet, type MutableFieldSet } from './field-set.ts';
+import { fieldPathElement } from './owned-fields.ts';
+import { asList, asMap, resolveValueKind, groupItems, definedKeys } from './typed-value.ts';
 
 const leaf: FieldSet = emptySet;
 

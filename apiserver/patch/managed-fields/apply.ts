@@ -2,22 +2,22 @@
 // that the manager no longer applies and no other manager owns, and reports a conflict for changes
 // to fields that others own, unless forced. Each bare `yield` separates two passes over the object,
 // so that a large apply does not block the event loop.
-import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
-import { badRequest } from '../../apimachinery/api-error.js';
-import { cloneJson, equalJson, ownValue } from '../../apimachinery/json/json.js';
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.ts';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import { cloneJson, equalJson, ownValue } from '../../apimachinery/json/json.ts';
 import {
   parseApiVersion,
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import { unclassifiedError } from '../patch-errors.js';
-import { appliedFields } from './applied-fields.js';
-import { conflictError, conflictsOutside, type Conflicts } from './conflicts.js';
-import { checkFieldLimit } from './field-limit.js';
-import { pruneFields } from './prune-fields.js';
+} from '../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import { unclassifiedError } from '../patch-errors.ts';
+import { appliedFields } from './applied-fields.ts';
+import { conflictError, conflictsOutside, type Conflicts } from './conflicts.ts';
+import { checkFieldLimit } from './field-limit.ts';
+import { pruneFields } from './prune-fields.ts';
 import {
   difference,
   emptySet,
@@ -26,8 +26,8 @@ import {
   unionOf,
   type FieldSet,
   type MutableFieldSet,
-} from './field-set.js';
-import { kubectlManager, fieldsOfLastApplied, refreshLastApplied } from './last-applied.js';
+} from './field-set.ts';
+import { kubectlManager, fieldsOfLastApplied, refreshLastApplied } from './last-applied.ts';
 import {
   createManager,
   managerId,
@@ -36,8 +36,8 @@ import {
   encodeManagers,
   type Manager,
   type Managers,
-} from './managers.js';
-import { mergeValues } from './merge-values.js';
+} from './managers.ts';
+import { mergeValues } from './merge-values.ts';
 import {
   changesBetween,
   findConflicts,
@@ -46,14 +46,14 @@ import {
   findRemovedApiVersion,
   stripUnownedFields,
   type WriteInput,
-} from './ownership.js';
-import { reconcileFields } from './reconcile-fields.js';
-import { formatTypeErrors, typeErrors } from './type-errors.js';
-import { asMap } from './typed-value.js';
-import { setManagedFields } from './update.js';
-import type { UnknownFields } from '../../apimachinery/compiled-type.js';
+} from './ownership.ts';
+import { reconcileFields } from './reconcile-fields.ts';
+import { formatTypeErrors, typeErrors } from './type-errors.ts';
+import { asMap } from './typed-value.ts';
+import { setManagedFields } from './update.ts';
+import type { UnknownFields } from '../../apimachinery/compiled-type.ts';
 
-export { restoreTimestampsIfNoOp, recordUpdate, type UpdateInput } from './update.js';
+export { restoreTimestampsIfNoOp, recordUpdate, type UpdateInput } from './update.ts';
 
 export interface ApplyInput extends WriteInput {
   readonly applied: KubeObject;

@@ -1,17 +1,17 @@
 // Compares two versions of a value in a single traversal, and returns the sets of added, modified
 // and removed fields. The tests contain a table of all cases.
-import { equalJson, ownValue } from '../../apimachinery/json/json.js';
-import type { Json } from '../../apimachinery/kube-object.js';
+import { equalJson, ownValue } from '../../apimachinery/json/json.ts';
+import type { Json } from '../../apimachinery/kube-object.ts';
 import {
   anything,
   type ListType,
   type MapType,
   type Type,
-} from '../../apimachinery/compiled-type.js';
-import { emptySet, type FieldSet, type MutableFieldSet } from './field-set.js';
-import { allFields, fieldPathElement } from './owned-fields.js';
-import { isField } from './path-element.js';
-import { asList, asMap, resolveValueKind, groupItems, definedKeys } from './typed-value.js';
+} from '../../apimachinery/compiled-type.ts';
+import { emptySet, type FieldSet, type MutableFieldSet } from './field-set.ts';
+import { allFields, fieldPathElement } from './owned-fields.ts';
+import { isField } from './path-element.ts';
+import { asList, asMap, resolveValueKind, groupItems, definedKeys } from './typed-value.ts';
 
 export interface Comparison {
   readonly added: FieldSet;

@@ -5,12 +5,12 @@ import {
   maxErrorCharacters,
   quote,
   type StatusCause,
-} from '../../apimachinery/api-error.js';
-import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
-import { maxFieldErrors } from '../../apimachinery/validation/field-error.js';
-import { difference, isEmpty, pathsOf, countPaths, type FieldSet } from './field-set.js';
-import type { Manager } from './managers.js';
-import { displayPath } from './path-element.js';
+} from '../../apimachinery/api-error.ts';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.ts';
+import { maxFieldErrors } from '../../apimachinery/validation/field-error.ts';
+import { difference, isEmpty, pathsOf, countPaths, type FieldSet } from './field-set.ts';
+import type { Manager } from './managers.ts';
+import { displayPath } from './path-element.ts';
 
 /** The fields that an apply would change, keyed by the ID of the other manager that owns them. */
 export type Conflicts = ReadonlyMap<

@@ -1,10 +1,10 @@
 // Limits the number of fields whose ownership is tracked, because a pass over an object does not
 // yield to the event loop.
-import { entityTooLarge } from '../../apimachinery/api-error.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import { isJsonObject, type Json, type KubeObject } from '../../apimachinery/kube-object.js';
-import type { WriteInput } from './ownership.js';
-import { mapFieldType } from './typed-value.js';
+import { entityTooLarge } from '../../apimachinery/api-error.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import { isJsonObject, type Json, type KubeObject } from '../../apimachinery/kube-object.ts';
+import type { WriteInput } from './ownership.ts';
+import { mapFieldType } from './typed-value.ts';
 
 /**
  * A field and its entry in managedFields take at least 18 bytes, so an object with more fields

@@ -1,14 +1,14 @@
 // Returns the fields that an object's creator owns, with a small cache per type. Most new objects
 // have the same fingerprint as a recent one, and the field set depends only on the type, the
 // fingerprint and the field filters.
-import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
-import { type KubeObject } from '../../apimachinery/kube-object.js';
-import { internJson } from '../../apimachinery/json/interned.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import type { FieldSet } from './field-set.js';
-import { newFields } from './new-fields.js';
-import { createFieldFilter, stripUnownedFields, type WriteInput } from './ownership.js';
-import { matchesFingerprint, computeFingerprint, type Fingerprint } from './object-fingerprint.js';
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.ts';
+import { type KubeObject } from '../../apimachinery/kube-object.ts';
+import { internJson } from '../../apimachinery/json/interned.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import type { FieldSet } from './field-set.ts';
+import { newFields } from './new-fields.ts';
+import { createFieldFilter, stripUnownedFields, type WriteInput } from './ownership.ts';
+import { matchesFingerprint, computeFingerprint, type Fingerprint } from './object-fingerprint.ts';
 
 const maxEntriesPerType = 8;
 

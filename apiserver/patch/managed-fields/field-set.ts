@@ -7,7 +7,7 @@
 // Invariants: every node leads to a path in the set, and path elements are canonical. Operations
 // never mutate their arguments and share unchanged nodes, because every write compares its fields
 // with those of every manager.
-import { fieldElement, sortElements } from './path-element.js';
+import { fieldElement, sortElements } from './path-element.ts';
 
 export interface FieldSet {
   readonly [element: string]: FieldSet;

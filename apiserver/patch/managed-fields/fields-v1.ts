@@ -1,6 +1,6 @@
 // Encodes field sets as FieldsV1 in kube-apiserver's element order, and decodes FieldsV1 sent by
 // clients.
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   childSet,
   emptySet,
@@ -8,8 +8,8 @@ import {
   createNode,
   type FieldSet,
   type MutableFieldSet,
-} from './field-set.js';
-import { canonicalElement, sortElements } from './path-element.js';
+} from './field-set.ts';
+import { canonicalElement, sortElements } from './path-element.ts';
 
 /** `parseFieldsV1` rejects sets that are nested deeper than any valid object. */
 const maxDepth = 1000;

@@ -1,7 +1,7 @@
 // Formats JSON values and type names as Go does, for error messages and other strings that must
 // match kube-apiserver's.
-import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
 
 /** Messages can quote a whole patch, so formatted values are truncated to this length. */
 const maxFormattedLength = 10_000;

@@ -1,14 +1,14 @@
 // Supports upgrading from kubectl's client-side apply, which stores its last configuration in an
 // annotation. A server-side apply by "kubectl" may take over the fields in that annotation without
 // conflicts, and keeps the annotation up to date.
-import { goJson } from '../../apimachinery/json/go-json.js';
-import { cloneJson, parseJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import { appliedFields } from './applied-fields.js';
-import { compareValues } from './compare-values.js';
-import { difference, emptySet, union, type FieldSet } from './field-set.js';
-import { typeErrors } from './type-errors.js';
+import { goJson } from '../../apimachinery/json/go-json.ts';
+import { cloneJson, parseJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import { appliedFields } from './applied-fields.ts';
+import { compareValues } from './compare-values.ts';
+import { difference, emptySet, union, type FieldSet } from './field-set.ts';
+import { typeErrors } from './type-errors.ts';
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 /** The field manager of `kubectl apply --server-side`. Other managers get no special handling. */

@@ -1,17 +1,17 @@
 // Decodes and encodes `metadata.managedFields`. A manager is identified by its name, operation,
 // subresource and, for updates, API version. Unchanged entries are written back as they were read,
 // so that clients see no spurious differences.
-import { quote } from '../../apimachinery/api-error.js';
-import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
-import { equalJson } from '../../apimachinery/json/json.js';
+import { quote } from '../../apimachinery/api-error.ts';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.ts';
+import { equalJson } from '../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
   type ManagedFieldsEntry,
-} from '../../apimachinery/kube-object.js';
-import { isEmpty, unionOf, type FieldSet } from './field-set.js';
-import { parseFieldsV1, toFieldsV1 } from './fields-v1.js';
+} from '../../apimachinery/kube-object.ts';
+import { isEmpty, unionOf, type FieldSet } from './field-set.ts';
+import { parseFieldsV1, toFieldsV1 } from './fields-v1.ts';
 
 export interface Manager {
   readonly name: string;

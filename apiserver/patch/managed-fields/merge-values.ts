@@ -1,9 +1,9 @@
 // Merges an applied configuration into a live value. Fields that the configuration omits are kept;
 // `pruneFields` removes them afterwards.
-import { ownValue, setKey } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
-import { asMap, tryItemElement, groupItems, mapFieldType, definedKeys } from './typed-value.js';
+import { ownValue, setKey } from '../../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.ts';
+import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.ts';
+import { asMap, tryItemElement, groupItems, mapFieldType, definedKeys } from './typed-value.ts';
 
 /**
  * Mutates neither value; the result may share structure with both. Atomic values are replaced by the

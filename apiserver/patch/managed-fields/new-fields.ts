@@ -1,10 +1,10 @@
 // Computes the field set of a newly created object. The result equals a comparison with `{}`, but
 // takes one traversal and is already in FieldsV1 order. This runs on every create.
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { anything, type MapType, type Type } from '../../apimachinery/compiled-type.js';
-import { compareField, compareValues, type Comparison } from './compare-values.js';
-import { isEmpty, union, type FieldSet, type MutableFieldSet } from './field-set.js';
-import { allFields, allItems, fieldPathElement, sortedKeys } from './owned-fields.js';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { anything, type MapType, type Type } from '../../apimachinery/compiled-type.ts';
+import { compareField, compareValues, type Comparison } from './compare-values.ts';
+import { isEmpty, union, type FieldSet, type MutableFieldSet } from './field-set.ts';
+import { allFields, allItems, fieldPathElement, sortedKeys } from './owned-fields.ts';
 
 /** The path element of a field whose name does not matter. */
 const placeholder = 'f:field';

@@ -1,15 +1,15 @@
 // A fingerprint captures what determines a new object's field set: its field names, its list item
 // keys, and whether other values are present or empty. Most objects of a kind match a recent
 // fingerprint, and matching is much cheaper than computing the field set.
-import { equalJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   anything,
   type ListType,
   type MapType,
   type Type,
-} from '../../apimachinery/compiled-type.js';
-import { copyString } from '../../apimachinery/json/util.js';
+} from '../../apimachinery/compiled-type.ts';
+import { copyString } from '../../apimachinery/json/util.ts';
 
 export type Fingerprint = Trait | MapFingerprint | ListFingerprint | ZeroValueFingerprint;
 

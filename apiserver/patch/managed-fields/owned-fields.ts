@@ -1,17 +1,17 @@
 // Computes the fields of a value that is added or removed entirely. Unlike the applied field set,
 // this includes the enclosing structs and lists as well as the leaves.
-import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.ts';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   anything,
   type Field,
   type ListType,
   type MapType,
   type Type,
-} from '../../apimachinery/compiled-type.js';
-import { emptySet, createNode, type FieldSet, type MutableFieldSet } from './field-set.js';
-import { fieldElement, sortElements } from './path-element.js';
-import { asList, asMap, tryItemElement, resolveValueKind } from './typed-value.js';
+} from '../../apimachinery/compiled-type.ts';
+import { emptySet, createNode, type FieldSet, type MutableFieldSet } from './field-set.ts';
+import { fieldElement, sortElements } from './path-element.ts';
+import { asList, asMap, tryItemElement, resolveValueKind } from './typed-value.ts';
 
 const leaf: FieldSet = emptySet;
 

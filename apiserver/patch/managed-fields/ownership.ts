@@ -1,10 +1,10 @@
 // The field ownership rules shared by apply and update. A manager that changes a field becomes its
 // only owner, and a removed field has no owner. Identity fields and server-managed metadata are
 // never owned.
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import { compareValues, type Comparison } from './compare-values.js';
-import type { Conflicts } from './conflicts.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import { compareValues, type Comparison } from './compare-values.ts';
+import type { Conflicts } from './conflicts.ts';
 import {
   difference,
   intersection,
@@ -14,8 +14,8 @@ import {
   fieldSetFromPaths,
   union,
   type FieldSet,
-} from './field-set.js';
-import { withFields, type Manager, type Managers } from './managers.js';
+} from './field-set.ts';
+import { withFields, type Manager, type Managers } from './managers.ts';
 
 /** The inputs common to apply and update. */
 export interface WriteInput {

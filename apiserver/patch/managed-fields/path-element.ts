@@ -1,18 +1,18 @@
 // FieldsV1 path elements: `f:name` is a field, `k:{"name":"nginx"}` an item of a keyed list,
 // `v:"x"` an item of a set, and `i:0` an index. Elements use canonical JSON, as Go encodes it, so
 // equal elements are equal strings.
-import { goJson } from '../../apimachinery/json/go-json.js';
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import { parseJson } from '../../apimachinery/json/json.js';
+import { goJson } from '../../apimachinery/json/go-json.ts';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { parseJson } from '../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   isJsonNumber,
-} from '../../apimachinery/kube-object.js';
-import { quote } from '../../apimachinery/api-error.js';
-import { compareUtf8, isInByteOrder } from '../../apimachinery/utf8-compare.js';
-import { sortedEntries } from './go-format.js';
+} from '../../apimachinery/kube-object.ts';
+import { quote } from '../../apimachinery/api-error.ts';
+import { compareUtf8, isInByteOrder } from '../../apimachinery/utf8-compare.ts';
+import { sortedEntries } from './go-format.ts';
 
 export const fieldElement = (name: string): string => `f:${name}`;
 

@@ -1,9 +1,9 @@
 // Prunes the fields that a manager stopped applying and that no other manager owns. Only the paths
 // to those fields are visited. A field that was never applied is removed only along with its
 // parent.
-import { ownValue, setKey } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
+import { ownValue, setKey } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.ts';
 import {
   insertPath,
   isEmpty,
@@ -11,8 +11,8 @@ import {
   type FieldSet,
   type MutableFieldSet,
   type Path,
-} from './field-set.js';
-import { fieldPathElement } from './owned-fields.js';
+} from './field-set.ts';
+import { fieldPathElement } from './owned-fields.ts';
 import {
   asList,
   asMap,
@@ -20,7 +20,7 @@ import {
   groupItems,
   mapFieldType,
   definedKeys,
-} from './typed-value.js';
+} from './typed-value.ts';
 
 /** The object or a value inside it, with the field sets at that path. */
 export interface PruneTarget<Value extends Json = Json> {

@@ -1,7 +1,7 @@
 // Updates a field set after a schema change, such as a CRD update. If a granular map or list has
 // become atomic, every manager that owned part of it now owns all of it. The reverse needs no
 // change: the manager keeps the field itself.
-import type { Type } from '../../apimachinery/compiled-type.js';
+import type { Type } from '../../apimachinery/compiled-type.ts';
 import {
   childElements,
   childSet,
@@ -10,8 +10,8 @@ import {
   isEmpty,
   type FieldSet,
   type MutableFieldSet,
-} from './field-set.js';
-import { fieldName, isField } from './path-element.js';
+} from './field-set.ts';
+import { fieldName, isField } from './path-element.ts';
 
 /** Returns `set` itself if nothing changed. */
 export function reconcileFields(type: Type, set: FieldSet): FieldSet {

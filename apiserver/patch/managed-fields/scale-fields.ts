@@ -1,7 +1,7 @@
 // Maps ownership of the replicas field between an object and its /scale subresource, so that an
 // apply of the object conflicts with an autoscaler that sets replicas. No other field is mapped,
 // and the Scale itself is not stored.
-import type { ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
+import type { ManagedFieldsEntry } from '../../apimachinery/kube-object.ts';
 import {
   difference,
   hasPath,
@@ -10,15 +10,15 @@ import {
   fieldSetFromPaths,
   union,
   type MutableFieldSet,
-} from './field-set.js';
+} from './field-set.ts';
 import {
   managerId,
   decodeStoredManagers,
   withFields,
   encodeManagers,
   type Managers,
-} from './managers.js';
-import { fieldElement } from './path-element.js';
+} from './managers.ts';
+import { fieldElement } from './path-element.ts';
 
 const scaleVersion = 'autoscaling/v1';
 const pathInScale = ['f:spec', 'f:replicas'];

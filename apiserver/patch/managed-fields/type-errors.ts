@@ -1,19 +1,19 @@
 // Validates an applied configuration against its type, with errors such as `.spec.foo: field not
 // declared in schema`. The rules and messages are those of structured-merge-diff's typed package.
-import { maxErrorCharacters } from '../../apimachinery/api-error.js';
-import { maxFieldErrors } from '../../apimachinery/validation/field-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { redactIfSecret } from '../../apimachinery/redacted.js';
+import { maxErrorCharacters } from '../../apimachinery/api-error.ts';
+import { maxFieldErrors } from '../../apimachinery/validation/field-error.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { redactIfSecret } from '../../apimachinery/redacted.ts';
 import type {
   ListType,
   MapType,
   ScalarType,
   Type,
   UnknownFields,
-} from '../../apimachinery/compiled-type.js';
-import { goKind, goType, goValue } from './go-format.js';
-import { displayElement } from './path-element.js';
-import { resolveValueKind, ListItemError, itemElement } from './typed-value.js';
+} from '../../apimachinery/compiled-type.ts';
+import { goKind, goType, goValue } from './go-format.ts';
+import { displayElement } from './path-element.ts';
+import { resolveValueKind, ListItemError, itemElement } from './typed-value.ts';
 
 interface TypeCheckOptions {
   readonly unknownFields?: UnknownFields | undefined;

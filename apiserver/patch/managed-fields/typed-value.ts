@@ -1,15 +1,15 @@
 // Helpers for traversing a value according to its type: its kind, its fields, and the path elements
 // of its list items. The rules are those of structured-merge-diff's typed package.
-import { goJson } from '../../apimachinery/json/go-json.js';
-import { ownValue } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { goJson } from '../../apimachinery/json/go-json.ts';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
 import {
   anything,
   type ListType,
   type MapType,
   type Type,
-} from '../../apimachinery/compiled-type.js';
-import { valueElement } from './path-element.js';
+} from '../../apimachinery/compiled-type.ts';
+import { valueElement } from './path-element.ts';
 
 export type ValueKind = 'map' | 'scalar' | 'list';
 

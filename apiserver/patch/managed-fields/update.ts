@@ -1,13 +1,13 @@
 // Updates managedFields for every write other than a server-side apply: create, PUT and the other
 // patch types. The writer takes ownership of the fields that it changes. A no-op write leaves all
 // entries unchanged.
-import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
-import { equalJson } from '../../apimachinery/json/json.js';
-import type { KubeObject, ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { isEmpty, union } from './field-set.js';
-import { checkFieldLimit } from './field-limit.js';
-import { getCreatedFields } from './field-set-cache.js';
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.ts';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import type { KubeObject, ManagedFieldsEntry } from '../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { isEmpty, union } from './field-set.ts';
+import { checkFieldLimit } from './field-limit.ts';
+import { getCreatedFields } from './field-set-cache.ts';
 import {
   capUpdateManagers,
   buildManagedFieldsEntry,
@@ -18,7 +18,7 @@ import {
   encodeManagers,
   type Managers,
   type Writer,
-} from './managers.js';
+} from './managers.ts';
 import {
   changesBetween,
   removeFromOtherManagers,
@@ -26,7 +26,7 @@ import {
   findRemovedApiVersion,
   stripUnownedFields,
   type WriteInput,
-} from './ownership.js';
+} from './ownership.ts';
 
 export interface UpdateInput extends WriteInput {
   /** The object to be stored. Its `metadata.managedFields` is modified in place. */

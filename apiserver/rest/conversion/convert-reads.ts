@@ -1,21 +1,21 @@
 // Serves reads of custom resources that use a conversion webhook. The read runs in the storage
 // version and the response is converted. Each converted object is cached for all clients.
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { WatchSink } from '../../storage/index.js';
-import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
-import type { Converter, Resource } from '../../kinds/resource.js';
-import { fieldsAfterConversion, type ConvertedFields } from './field-selectors.js';
-import { ConvertingSink, type Convert, type Converted } from './convert-watch.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { WatchSink } from '../../storage/index.ts';
+import { ApiError, tooManyRequests } from '../../apimachinery/api-error.ts';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
+import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Converter, Resource } from '../../kinds/resource.ts';
+import { fieldsAfterConversion, type ConvertedFields } from './field-selectors.ts';
+import { ConvertingSink, type Convert, type Converted } from './convert-watch.ts';
 import {
   withRequestChanges,
   type Rest,
   type RestRequest,
   type RestReply,
-} from '../rest-request.js';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import type { RestDeps } from '../rest-deps.js';
+} from '../rest-request.ts';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import type { RestDeps } from '../rest-deps.ts';
 
 /** Pending and completed conversions, keyed by the object's bytes in the storage version. */
 const conversions = new WeakMap<Resource, WeakMap<Uint8Array, Promise<Uint8Array>>>();

@@ -1,11 +1,11 @@
 // Converts watch events on their way to the client, preserving their order. The watch is paused
 // while a conversion is pending.
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
-import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
-import type { Codec, WatchFrameEvent, WatchSink } from '../../storage/index.js';
-import type { ConvertedFields } from './field-selectors.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
+import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.ts';
+import { metadataText } from '../../apimachinery/json/metadata-offsets.ts';
+import type { Codec, WatchFrameEvent, WatchSink } from '../../storage/index.ts';
+import type { ConvertedFields } from './field-selectors.ts';
 
 export interface Converted {
   readonly bytes: Uint8Array;

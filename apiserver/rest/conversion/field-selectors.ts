@@ -1,15 +1,15 @@
 // Splits a field selector for webhook conversion. Metadata fields are matched against the stored
 // objects, and version-specific fields after conversion.
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { textWithoutManagedFields } from '../../apimachinery/json/metadata-offsets.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { textWithoutManagedFields } from '../../apimachinery/json/metadata-offsets.ts';
 import {
   parseFieldSelector,
   type FieldSelector,
-} from '../../apimachinery/selectors/field-selector.js';
-import type { Resource } from '../../kinds/resource.js';
-import { checkField } from '../selector-predicate.js';
-import { escapeFieldValue } from '../../apimachinery/selectors/escape-field-value.js';
+} from '../../apimachinery/selectors/field-selector.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import { checkField } from '../selector-predicate.ts';
+import { escapeFieldValue } from '../../apimachinery/selectors/escape-field-value.ts';
 
 export interface ConvertedFields {
   /** The query to run against the stored objects. */

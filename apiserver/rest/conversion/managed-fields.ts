@@ -1,31 +1,31 @@
 // Updates the ownership of managers that wrote another version of a custom resource. The webhook
 // may rename fields, so changes are computed in each manager's version. This runs after ownership
 // is updated for the request's own version.
-import { equalJson } from '../../apimachinery/json/json.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { conflictError, conflictsOutside } from '../../patch/managed-fields/conflicts.js';
-import { kubectlManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.js';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { conflictError, conflictsOutside } from '../../patch/managed-fields/conflicts.ts';
+import { kubectlManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.ts';
 import {
   decodeStoredManagers,
   encodeManagers,
   type Managers,
-} from '../../patch/managed-fields/managers.js';
+} from '../../patch/managed-fields/managers.ts';
 import {
   changesBetween,
   findConflicts,
   removeFromOtherManagers,
   createFieldFilter,
-} from '../../patch/managed-fields/ownership.js';
-import { setManagedFields } from '../../patch/managed-fields/update.js';
-import { ownableFields } from '../managed-fields.js';
-import type { WriteContext } from '../write-context.js';
+} from '../../patch/managed-fields/ownership.ts';
+import { setManagedFields } from '../../patch/managed-fields/update.ts';
+import { ownableFields } from '../managed-fields.ts';
+import type { WriteContext } from '../write-context.ts';
 import {
   findMismatch,
   viewInVersion,
   type ManagerVersion,
   type VersionView,
-} from './manager-versions.js';
+} from './manager-versions.ts';
 
 /** Throws a conflict if an apply without `force` changes fields owned in another version. */
 export async function updateOtherVersionManagers(

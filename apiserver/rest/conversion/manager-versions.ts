@@ -2,23 +2,23 @@
 // kube-apiserver converts a custom resource to each of those versions, without pruning, and needs
 // the result to fit that version's schema. Otherwise an apply fails, and an update clears
 // managedFields. See Updater in structured-merge-diff's merge package.
-import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import { isMarkedLarge } from '../../apimachinery/json/large-value-marker.js';
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import { isMarkedLarge } from '../../apimachinery/json/large-value-marker.ts';
 import {
   isJsonObject,
   parseApiVersion,
   type Json,
   type KubeObject,
   type ManagedFieldsEntry,
-} from '../../apimachinery/kube-object.js';
-import { fairnessKey } from '../../apimachinery/user-info.js';
-import { mergeValues } from '../../patch/managed-fields/merge-values.js';
-import { formatTypeErrors, typeErrors } from '../../patch/managed-fields/type-errors.js';
-import { asMap } from '../../patch/managed-fields/typed-value.js';
-import { unclassifiedError } from '../../patch/patch-errors.js';
-import { typeOf } from '../../schema/compile-type.js';
-import type { WriteContext } from '../write-context.js';
+} from '../../apimachinery/kube-object.ts';
+import { fairnessKey } from '../../apimachinery/user-info.ts';
+import { mergeValues } from '../../patch/managed-fields/merge-values.ts';
+import { formatTypeErrors, typeErrors } from '../../patch/managed-fields/type-errors.ts';
+import { asMap } from '../../patch/managed-fields/typed-value.ts';
+import { unclassifiedError } from '../../patch/patch-errors.ts';
+import { typeOf } from '../../schema/compile-type.ts';
+import type { WriteContext } from '../write-context.ts';
 
 export interface ManagerVersion {
   readonly apiVersion: string;

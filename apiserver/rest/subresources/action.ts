@@ -1,14 +1,14 @@
 // The path of a POST whose body asks for an action and is not stored: a Binding, an Eviction or a
 // TokenRequest. The body is decoded, mutated and validated once, and only then acted on.
-import type { MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { WritePrecondition } from '../../storage/index.js';
-import { WriteAdmissionRequest } from '../admission-request.js';
-import { writeParameters } from '../query-options.js';
-import { readBody, type BodyKind } from '../read-body.js';
-import type { RestDeps } from '../rest-deps.js';
-import type { RestReply, RestRequest } from '../rest-request.js';
-import { createWriteContext, type WriteContext } from '../write-context.js';
+import type { MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { WritePrecondition } from '../../storage/index.ts';
+import { WriteAdmissionRequest } from '../admission-request.ts';
+import { writeParameters } from '../query-options.ts';
+import { readBody, type BodyKind } from '../read-body.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import type { RestReply, RestRequest } from '../rest-request.ts';
+import { createWriteContext, type WriteContext } from '../write-context.ts';
 
 export interface Admitted {
   readonly body: KubeObject;

@@ -1,35 +1,35 @@
 // pods/binding sets spec.nodeName once and adds the PodScheduled condition. The legacy `bindings`
 // resource does the same, with the Pod's name in the body.
-import { andThen } from '../../../runtime/concurrency/maybe-promise.js';
-import { conflict, badRequest, methodNotSupported } from '../../apimachinery/api-error.js';
+import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
+import { conflict, badRequest, methodNotSupported } from '../../apimachinery/api-error.ts';
 import {
   invalidObject,
   invalid,
   required,
   type FieldError,
   unsupported,
-} from '../../apimachinery/validation/field-error.js';
-import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { setPodCondition } from '../../kinds/core/pod/set-condition.js';
-import type { Resource } from '../../kinds/resource.js';
+} from '../../apimachinery/validation/field-error.ts';
+import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
+import { setPodCondition } from '../../kinds/core/pod/set-condition.ts';
+import type { Resource } from '../../kinds/resource.ts';
 import {
   getObject,
   getObjects,
   getOrCreateObject,
   getString,
-} from '../../apimachinery/field-accessors.js';
-import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
-import type { Release } from '../../releases/release.js';
-import { checkParentName } from '../read-body.js';
-import { withRequestChanges, type RestReply, createdReply } from '../rest-request.js';
-import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
+} from '../../apimachinery/field-accessors.ts';
+import { validateDns1123Subdomain } from '../../apimachinery/validation/names.ts';
+import type { Release } from '../../releases/release.ts';
+import { checkParentName } from '../read-body.ts';
+import { withRequestChanges, type RestReply, createdReply } from '../rest-request.ts';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.ts';
 import {
   uidMismatch,
   prepareUpdate,
   withPreconditions,
   type UpdateRules,
-} from '../update-pipeline.js';
-import { createActionHandler, type Admitted } from './action.js';
+} from '../update-pipeline.ts';
+import { createActionHandler, type Admitted } from './action.ts';
 
 const bindingKind = {
   gvk: { group: '', version: 'v1', kind: 'Binding' },

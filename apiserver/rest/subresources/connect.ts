@@ -1,32 +1,32 @@
 // Handles log, exec, attach, portforward and proxy. Pods on simulated nodes are passed to the
 // simulation. For all others it returns a target, to which only the HTTP layer connects.
-import { authorizationError } from '../../auth/authorization/authorizer.js';
-import { withImpersonatorCheck } from '../../auth/authorization/impersonation.js';
+import { authorizationError } from '../../auth/authorization/authorizer.ts';
+import { withImpersonatorCheck } from '../../auth/authorization/impersonation.ts';
 import {
   badRequest,
   forbidden,
   internalError,
   serviceUnavailable,
   type ApiError,
-} from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { getObjects, getString, getStrings } from '../../apimachinery/field-accessors.js';
-import { admissionRequestOf } from '../admission-request.js';
-import { findObject } from '../verbs/get.js';
-import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
-import { readBoolean, readInteger } from '../query-options.js';
-import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
+} from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { getObjects, getString, getStrings } from '../../apimachinery/field-accessors.ts';
+import { admissionRequestOf } from '../admission-request.ts';
+import { findObject } from '../verbs/get.ts';
+import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import { readBoolean, readInteger } from '../query-options.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
 import {
   forbiddenField,
   invalid,
   invalidObject,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import { timeError } from '../../apimachinery/time.js';
-import { markDenied } from '../../auth/authorization/denial.js';
+} from '../../apimachinery/validation/field-error.ts';
+import { timeError } from '../../apimachinery/time.ts';
+import { markDenied } from '../../auth/authorization/denial.ts';
 
-const loadTargets = loadOnDemand(() => import('./proxy-targets.js'));
+const loadTargets = loadOnDemand(() => import('./proxy-targets.ts'));
 
 export async function connect(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, subresource } = request;

@@ -1,30 +1,30 @@
 // pods/eviction deletes a Pod subject to its PodDisruptionBudget (PDB). An exhausted PDB returns
 // 429. Otherwise the PDB is decremented in the same transaction that deletes the Pod.
-import { ApiError } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { setCondition } from '../../crd/conditions.js';
-import { setPodCondition } from '../../kinds/core/pod/set-condition.js';
-import { formatTime } from '../../apimachinery/time.js';
+import { ApiError } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { setCondition } from '../../crd/conditions.ts';
+import { setPodCondition } from '../../kinds/core/pod/set-condition.ts';
+import { formatTime } from '../../apimachinery/time.ts';
 import {
   labelSelectorFrom,
   type LabelSelector,
-} from '../../apimachinery/selectors/label-selector.js';
-import { getObject, getInt, getString } from '../../apimachinery/field-accessors.js';
-import { isConditionTrue } from '../../kinds/validation/status.js';
-import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../../storage/index.js';
-import { deleteOptions } from '../delete-options.js';
-import { removeObject } from '../verbs/delete.js';
-import { checkParentName } from '../read-body.js';
+} from '../../apimachinery/selectors/label-selector.ts';
+import { getObject, getInt, getString } from '../../apimachinery/field-accessors.ts';
+import { isConditionTrue } from '../../kinds/validation/status.ts';
+import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../../storage/index.ts';
+import { deleteOptions } from '../delete-options.ts';
+import { removeObject } from '../verbs/delete.ts';
+import { checkParentName } from '../read-body.ts';
 import {
   withRequestChanges,
   type RestRequest,
   type RestReply,
   createdReply,
-} from '../rest-request.js';
-import { objectTimeMs, type RestDeps } from '../rest-deps.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import type { WriteContext } from '../write-context.js';
-import { createActionHandler, type Admitted } from './action.js';
+} from '../rest-request.ts';
+import { objectTimeMs, type RestDeps } from '../rest-deps.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
+import type { WriteContext } from '../write-context.ts';
+import { createActionHandler, type Admitted } from './action.ts';
 
 const evictionKind = {
   gvk: { group: 'policy', version: 'v1', kind: 'Eviction' },

@@ -1,14 +1,14 @@
 // pods/ephemeralcontainers and pods/resize: each changes one part of a pod's spec that a plain update may not.
-import { getObject, getObjects, withFieldsFrom } from '../../apimachinery/field-accessors.js';
-import { forbiddenField, type FieldError } from '../../apimachinery/validation/field-error.js';
-import { equalJson } from '../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { isMirrorPod } from '../../kinds/core/pod/annotations.js';
-import { validatePodResize, resizedSpec, validateResizable } from '../../kinds/core/pod/resize.js';
-import { formatDiff } from '../../kinds/validation/diff.js';
-import type { UpdateRules } from '../update-pipeline.js';
-import { resetAllExcept, resetMetadata } from './status.js';
-import { identityFields } from '../status-fields.js';
+import { getObject, getObjects, withFieldsFrom } from '../../apimachinery/field-accessors.ts';
+import { forbiddenField, type FieldError } from '../../apimachinery/validation/field-error.ts';
+import { equalJson } from '../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { isMirrorPod } from '../../kinds/core/pod/annotations.ts';
+import { validatePodResize, resizedSpec, validateResizable } from '../../kinds/core/pod/resize.ts';
+import { formatDiff } from '../../kinds/validation/diff.ts';
+import type { UpdateRules } from '../update-pipeline.ts';
+import { resetAllExcept, resetMetadata } from './status.ts';
+import { identityFields } from '../status-fields.ts';
 
 const specOf = (pod: KubeObject): JsonObject => getObject(pod, 'spec') ?? {};
 

@@ -3,13 +3,13 @@
 // addresses are never chosen. It is loaded on first use.
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIP } from 'node:net';
-import { badRequest, internalError, notFound } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { getInt, getObjects, getString } from '../../apimachinery/field-accessors.js';
-import { readyEndpoints } from '../../webhook-client/service-resolver.js';
-import { readBoolean } from '../query-options.js';
-import type { ProxyDeps, RestDeps } from '../rest-deps.js';
-import type { ProxyTarget, RestRequest } from '../rest-request.js';
+import { badRequest, internalError, notFound } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { getInt, getObjects, getString } from '../../apimachinery/field-accessors.ts';
+import { readyEndpoints } from '../../webhook-client/service-resolver.ts';
+import { readBoolean } from '../query-options.ts';
+import type { ProxyDeps, RestDeps } from '../rest-deps.ts';
+import type { ProxyTarget, RestRequest } from '../rest-request.ts';
 
 export interface TargetQuery {
   readonly deps: RestDeps;

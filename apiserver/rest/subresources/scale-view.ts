@@ -1,20 +1,20 @@
 // Converts between a workload and its Scale. Built-in kinds use fixed paths for the replicas and
 // the selector, and custom resources use the paths in their CRD.
-import { internalError } from '../../apimachinery/api-error.js';
+import { internalError } from '../../apimachinery/api-error.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
   type ManagedFieldsEntry,
-} from '../../apimachinery/kube-object.js';
-import { formatLabelSelector } from '../../kinds/columns/cells.js';
+} from '../../apimachinery/kube-object.ts';
+import { formatLabelSelector } from '../../kinds/columns/cells.ts';
 import {
   parentManagedFields,
   scaleManagedFields,
-} from '../../patch/managed-fields/scale-fields.js';
-import type { Resource } from '../../kinds/resource.js';
-import { splitScalePath, valueAtPath } from '../../crd/scale-paths.js';
+} from '../../patch/managed-fields/scale-fields.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import { splitScalePath, valueAtPath } from '../../crd/scale-paths.ts';
 
 /** Returns the Scale that a read responds with. */
 export function scaleOf(parent: KubeObject, resource: Resource): KubeObject {

@@ -1,33 +1,33 @@
 // /scale exposes a workload's replica count as an autoscaling/v1 Scale. A write changes only the
 // parent's replicas and goes through the parent's validation. The parent is the workload, such as a
 // Deployment. Each write converts it to a Scale, changes that, and copies the replicas back.
-import { badRequest, methodNotSupported, conflict } from '../../apimachinery/api-error.js';
-import { getObject } from '../../apimachinery/field-accessors.js';
-import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
-import { cloneJson } from '../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { maxPatchedBytes } from '../../patch/json-patch.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { typeOf } from '../../schema/compile-type.js';
-import type { Outcome, StoredObject } from '../../storage/index.js';
-import { WriteAdmissionRequest } from '../admission-request.js';
-import { findObject } from '../verbs/get.js';
-import { applyPatch, readPatched } from '../verbs/patch-helpers.js';
-import { applyTo, checkConfiguration } from '../verbs/apply.js';
-import { patchType, readPatch, type PatchType, type PatchBody } from '../verbs/patch-body.js';
-import { writeParameters } from '../query-options.js';
-import { checkName, readBody, ensureNamespaceMatches, toTypedObject } from '../read-body.js';
-import { type RestRequest, type RestReply, objectReply } from '../rest-request.js';
-import type { Resource } from '../../kinds/resource.js';
-import type { RestDeps } from '../rest-deps.js';
-import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
+import { badRequest, methodNotSupported, conflict } from '../../apimachinery/api-error.ts';
+import { getObject } from '../../apimachinery/field-accessors.ts';
+import { invalid, invalidObject } from '../../apimachinery/validation/field-error.ts';
+import { cloneJson } from '../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { maxPatchedBytes } from '../../patch/json-patch.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { typeOf } from '../../schema/compile-type.ts';
+import type { Outcome, StoredObject } from '../../storage/index.ts';
+import { WriteAdmissionRequest } from '../admission-request.ts';
+import { findObject } from '../verbs/get.ts';
+import { applyPatch, readPatched } from '../verbs/patch-helpers.ts';
+import { applyTo, checkConfiguration } from '../verbs/apply.ts';
+import { patchType, readPatch, type PatchType, type PatchBody } from '../verbs/patch-body.ts';
+import { writeParameters } from '../query-options.ts';
+import { checkName, readBody, ensureNamespaceMatches, toTypedObject } from '../read-body.ts';
+import { type RestRequest, type RestReply, objectReply } from '../rest-request.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.ts';
 import {
   mainRules,
   prepareUpdate,
   withPreconditions,
   type UpdateRules,
   uidMismatch,
-} from '../update-pipeline.js';
+} from '../update-pipeline.ts';
 import {
   hasReplicas,
   scaleOf,
@@ -35,11 +35,11 @@ import {
   scaleWith,
   setOwners,
   setReplicas,
-} from './scale-view.js';
-import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
-import { throwIfInvalid } from '../validate.js';
-import { rewordErrors } from '../../releases/wording.js';
-import { dedupeOwnerReferences } from '../metadata-rules.js';
+} from './scale-view.ts';
+import { validateObjectMeta } from '../../apimachinery/validation/object-meta.ts';
+import { throwIfInvalid } from '../validate.ts';
+import { rewordErrors } from '../../releases/wording.ts';
+import { dedupeOwnerReferences } from '../metadata-rules.ts';
 
 const scaleKind = {
   gvk: { group: 'autoscaling', version: 'v1', kind: 'Scale' },

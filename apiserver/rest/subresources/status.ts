@@ -1,11 +1,11 @@
 // /status updates an object's status. As in kube-apiserver, most built-in kinds also accept some
 // metadata changes here, while custom resources do not.
-import { copyField } from '../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { Resource } from '../../kinds/resource.js';
-import type { RestDeps } from '../rest-deps.js';
-import { metadataWrittenByStatus } from '../status-fields.js';
-import type { UpdateRules } from '../update-pipeline.js';
+import { copyField } from '../../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Resource } from '../../kinds/resource.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import { metadataWrittenByStatus } from '../status-fields.ts';
+import type { UpdateRules } from '../update-pipeline.ts';
 
 export function statusRules(deps: RestDeps, resource: Resource): UpdateRules {
   const writable = deps.types.isBuiltIn(resource.schema)

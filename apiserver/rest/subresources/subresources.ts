@@ -1,26 +1,26 @@
 // Dispatches subresource requests. Subresources that are views of the parent object are defined by
 // UpdateRules, and the others have their own handlers.
-import { copyField, getObject } from '../../apimachinery/field-accessors.js';
-import { ownValue } from '../../apimachinery/json/json.js';
-import { ApiError, methodNotSupported } from '../../apimachinery/api-error.js';
-import { get } from '../verbs/get.js';
-import { patch } from '../verbs/patch.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
-import type { UpdateRules } from '../update-pipeline.js';
-import { update } from '../verbs/update.js';
-import { bindPod } from './binding.js';
-import { evict } from './eviction.js';
-import { connect } from './connect.js';
-import { ephemeralContainersRules, resizeRules } from './pod-resize-ephemeral-containers.js';
-import { scale } from './scale.js';
-import { statusRules, resetAllExcept } from './status.js';
-import { createToken } from './token-request.js';
+import { copyField, getObject } from '../../apimachinery/field-accessors.ts';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import { ApiError, methodNotSupported } from '../../apimachinery/api-error.ts';
+import { get } from '../verbs/get.ts';
+import { patch } from '../verbs/patch.ts';
+import type { RestRequest, RestReply } from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import type { UpdateRules } from '../update-pipeline.ts';
+import { update } from '../verbs/update.ts';
+import { bindPod } from './binding.ts';
+import { evict } from './eviction.ts';
+import { connect } from './connect.ts';
+import { ephemeralContainersRules, resizeRules } from './pod-resize-ephemeral-containers.ts';
+import { scale } from './scale.ts';
+import { statusRules, resetAllExcept } from './status.ts';
+import { createToken } from './token-request.ts';
 import {
   populateConditionTimestamps,
   validateApproval,
-} from '../../kinds/certificates/certificate-signing-request.js';
-import { validateNamespaceFinalizers } from '../../kinds/core/namespace.js';
+} from '../../kinds/certificates/certificate-signing-request.ts';
+import { validateNamespaceFinalizers } from '../../kinds/core/namespace.ts';
 
 type Handler = (deps: RestDeps, request: RestRequest) => Promise<RestReply>;
 

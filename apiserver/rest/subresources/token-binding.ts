@@ -1,15 +1,15 @@
 // Resolves the objects that a token is bound to. The token is valid only while they exist.
-import type { BoundObjectRef } from '../../auth/authentication/service-account/claims.js';
-import { getOptionalString, getString } from '../../apimachinery/field-accessors.js';
-import { badRequest, conflict, notFound } from '../../apimachinery/api-error.js';
-import { ownValue } from '../../apimachinery/json/json.js';
+import type { BoundObjectRef } from '../../auth/authentication/service-account/claims.ts';
+import { getOptionalString, getString } from '../../apimachinery/field-accessors.ts';
+import { badRequest, conflict, notFound } from '../../apimachinery/api-error.ts';
+import { ownValue } from '../../apimachinery/json/json.ts';
 import {
   parseApiVersion,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import type { RestRequest } from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
+} from '../../apimachinery/kube-object.ts';
+import type { RestRequest } from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
 
 export interface BoundObjects {
   readonly pod?: BoundObjectRef;

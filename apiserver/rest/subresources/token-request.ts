@@ -5,20 +5,20 @@ import {
   getInt,
   getStrings,
   getOrCreateObject,
-} from '../../apimachinery/field-accessors.js';
-import { conflict, notFound } from '../../apimachinery/api-error.js';
+} from '../../apimachinery/field-accessors.ts';
+import { conflict, notFound } from '../../apimachinery/api-error.ts';
 import {
   invalid,
   invalidObject,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { formatTime } from '../../apimachinery/time.js';
-import { type RestRequest, type RestReply, objectReply } from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
-import type { WriteContext } from '../write-context.js';
-import { createActionHandler, type Admitted } from './action.js';
-import { boundObjects, findCore, type BoundObjects } from './token-binding.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { formatTime } from '../../apimachinery/time.ts';
+import { type RestRequest, type RestReply, objectReply } from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import type { WriteContext } from '../write-context.ts';
+import { createActionHandler, type Admitted } from './action.ts';
+import { boundObjects, findCore, type BoundObjects } from './token-binding.ts';
 
 const gvk = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
 const tokenRequest = { gvk, schemaName: 'io.k8s.api.authentication.v1.TokenRequest' };

@@ -1,8 +1,8 @@
 // Server-side apply: checks the applied configuration against the URL and merges it into the live
 // object. Ownership is computed in patch/managed-fields/apply.ts.
-import { badRequest, conflict } from '../../apimachinery/api-error.js';
-import { isSet, getString } from '../../apimachinery/field-accessors.js';
-import { cloneJson } from '../../apimachinery/json/json.js';
+import { badRequest, conflict } from '../../apimachinery/api-error.ts';
+import { isSet, getString } from '../../apimachinery/field-accessors.ts';
+import { cloneJson } from '../../apimachinery/json/json.ts';
 import {
   apiVersionOf,
   isJsonObject,
@@ -10,27 +10,27 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../apimachinery/kube-object.js';
-import { notAMapMessage } from '../../patch/patch-errors.js';
-import { applyConfiguration } from '../../patch/managed-fields/apply.js';
-import { typeOf } from '../../schema/compile-type.js';
-import type { Mutation } from '../../storage/index.js';
-import { prepareMissing } from './create-or-update.js';
-import { mapPatchErrors } from './patch-helpers.js';
-import { ownableFields, managerApiVersions } from '../managed-fields.js';
+} from '../../apimachinery/kube-object.ts';
+import { notAMapMessage } from '../../patch/patch-errors.ts';
+import { applyConfiguration } from '../../patch/managed-fields/apply.ts';
+import { typeOf } from '../../schema/compile-type.ts';
+import type { Mutation } from '../../storage/index.ts';
+import { prepareMissing } from './create-or-update.ts';
+import { mapPatchErrors } from './patch-helpers.ts';
+import { ownableFields, managerApiVersions } from '../managed-fields.ts';
 import {
   checkName,
   ensureNamespaceMatches,
   ownKind,
   toTypedObject,
   type BodyKind,
-} from '../read-body.js';
-import { findUnknownFields } from '../release-rules.js';
-import type { RestRequest } from '../rest-request.js';
-import type { WriteContext } from '../write-context.js';
-import { rejectOversizedObject } from '../size-limits.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import type { Resource } from '../../kinds/resource.js';
+} from '../read-body.ts';
+import { findUnknownFields } from '../release-rules.ts';
+import type { RestRequest } from '../rest-request.ts';
+import type { WriteContext } from '../write-context.ts';
+import { rejectOversizedObject } from '../size-limits.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import type { Resource } from '../../kinds/resource.ts';
 
 /** The applied configuration. */
 export interface Configuration {

@@ -1,17 +1,17 @@
 // The write of a PUT or a PATCH. Each attempt decides anew between a create and an update, from the
 // object that it finds, and has the authorization and admission of that operation. This follows
 // upstream's `Store.Update`.
-import type { MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
-import { notFound } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { requireAuthorized } from '../../auth/authorization/impersonation.js';
-import type { Mutation, Outcome, StoredObject, WriteOptions } from '../../storage/index.js';
-import { prepareCreate, type CreateOwnership } from '../create-pipeline.js';
-import { NameGenerator } from '../new-object.js';
-import { parseResourceVersion } from '../query-options.js';
-import { checkName } from '../read-body.js';
-import { throwIfAborted, type RestReply } from '../rest-request.js';
-import type { WriteContext } from '../write-context.js';
+import type { MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import { notFound } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import { requireAuthorized } from '../../auth/authorization/impersonation.ts';
+import type { Mutation, Outcome, StoredObject, WriteOptions } from '../../storage/index.ts';
+import { prepareCreate, type CreateOwnership } from '../create-pipeline.ts';
+import { NameGenerator } from '../new-object.ts';
+import { parseResourceVersion } from '../query-options.ts';
+import { checkName } from '../read-body.ts';
+import { throwIfAborted, type RestReply } from '../rest-request.ts';
+import type { WriteContext } from '../write-context.ts';
 
 /** Both functions can be called repeatedly, in any order. */
 interface Attempts {

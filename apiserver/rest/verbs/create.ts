@@ -7,16 +7,16 @@
 //                                After a webhook's call, only the failed checks are repeated.
 //   A generated name is in use   `createObject` starts again with another name.
 //   The CRD has changed          RestHandler restarts the request with the new schema.
-import { ApiError, conflict } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { Mutation, WriteResult } from '../../storage/index.js';
-import { prepareCreate } from '../create-pipeline.js';
-import { NameGenerator } from '../new-object.js';
-import { writeParameters } from '../query-options.js';
-import { ownKind, readBody } from '../read-body.js';
-import type { RestDeps } from '../rest-deps.js';
-import type { RestReply, RestRequest } from '../rest-request.js';
-import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
+import { ApiError, conflict } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Mutation, WriteResult } from '../../storage/index.ts';
+import { prepareCreate } from '../create-pipeline.ts';
+import { NameGenerator } from '../new-object.ts';
+import { writeParameters } from '../query-options.ts';
+import { ownKind, readBody } from '../read-body.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import type { RestReply, RestRequest } from '../rest-request.ts';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.ts';
 
 /** There are 27^5 suffixes, so more than a few collisions are very unlikely. */
 const maxGeneratedNames = 8;

@@ -1,12 +1,12 @@
 // Runs admission for the deletion of one object, with the options that the server has completed.
-import { isNamespaces } from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { WritePrecondition } from '../../storage/index.js';
-import { admissionRequestOf } from '../admission-request.js';
-import { toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
-import { isCrd } from '../propagation-policy.js';
-import type { RestDeps } from '../rest-deps.js';
-import type { RestRequest } from '../rest-request.js';
+import { isNamespaces } from '../../apimachinery/api-error.ts';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
+import type { WritePrecondition } from '../../storage/index.ts';
+import { admissionRequestOf } from '../admission-request.ts';
+import { toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.ts';
+import { isCrd } from '../propagation-policy.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import type { RestRequest } from '../rest-request.ts';
 
 interface Deletion {
   readonly old: KubeObject;

@@ -1,23 +1,23 @@
 // Deletes each selected object as a single DELETE would, and returns the deleted objects. NotFound
 // is ignored, and any other error ends the request.
-import { ApiError } from '../../apimachinery/api-error.js';
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import type { ObjectMeta } from '../../apimachinery/kube-object.js';
-import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
-import type { ListPage, StoredEntry } from '../../storage/index.js';
-import { deleteOptions } from '../delete-options.js';
-import { removeObject, warnOfOrphans } from './delete.js';
-import { listParameters } from '../query-options.js';
+import { ApiError } from '../../apimachinery/api-error.ts';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
+import type { ObjectMeta } from '../../apimachinery/kube-object.ts';
+import { metadataText } from '../../apimachinery/json/metadata-offsets.ts';
+import type { ListPage, StoredEntry } from '../../storage/index.ts';
+import { deleteOptions } from '../delete-options.ts';
+import { removeObject, warnOfOrphans } from './delete.ts';
+import { listParameters } from '../query-options.ts';
 import {
   withRequestChanges,
   type Rest,
   type RestRequest,
   type RestReply,
-} from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
-import { selectionOf } from '../selector-predicate.js';
-import { defaultConcurrency, inParallel } from '../../../runtime/concurrency/in-parallel.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+} from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import { selectionOf } from '../selector-predicate.ts';
+import { defaultConcurrency, inParallel } from '../../../runtime/concurrency/in-parallel.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
 
 /** A deletion in progress holds several copies of its object, and memory may be nearly full. */
 const maxConcurrentBytes = 2 * 2 ** 20;

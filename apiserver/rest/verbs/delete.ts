@@ -6,28 +6,28 @@ import {
   forbidden,
   type Status,
   isNamespaces,
-} from '../../apimachinery/api-error.js';
-import { getObject } from '../../apimachinery/field-accessors.js';
-import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
-import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
-import { formatTime, parseTime } from '../../apimachinery/time.js';
-import type { Resource } from '../../kinds/resource.js';
+} from '../../apimachinery/api-error.ts';
+import { getObject } from '../../apimachinery/field-accessors.ts';
+import { cloneJson, equalJson } from '../../apimachinery/json/json.ts';
+import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.ts';
+import { formatTime, parseTime } from '../../apimachinery/time.ts';
+import type { Resource } from '../../kinds/resource.ts';
 import {
   isStoreFull,
   type Mutation,
   type Outcome,
   type StoredObject,
   type WriteResult,
-} from '../../storage/index.js';
-import { admitDeletion } from './delete-admission.js';
-import { crdPreconditions } from '../crd-precondition.js';
-import { deleteOptions, type DeleteOptions } from '../delete-options.js';
-import { isCrd, propagationFinalizers } from '../propagation-policy.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
-import { objectTimeMs, type RestDeps } from '../rest-deps.js';
-import { writeOptions } from '../write-context.js';
-import { WriteYielder } from '../write-yielder.js';
-import { isReadyForRemoval, namespaceFinalizers } from '../update-pipeline.js';
+} from '../../storage/index.ts';
+import { admitDeletion } from './delete-admission.ts';
+import { crdPreconditions } from '../crd-precondition.ts';
+import { deleteOptions, type DeleteOptions } from '../delete-options.ts';
+import { isCrd, propagationFinalizers } from '../propagation-policy.ts';
+import type { RestRequest, RestReply } from '../rest-request.ts';
+import { objectTimeMs, type RestDeps } from '../rest-deps.ts';
+import { writeOptions } from '../write-context.ts';
+import { WriteYielder } from '../write-yielder.ts';
+import { isReadyForRemoval, namespaceFinalizers } from '../update-pipeline.ts';
 
 export async function remove(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, namespace, name = '' } = request;

@@ -1,16 +1,16 @@
 // Serves GET for one object from the watch cache, once the cache is fresh enough.
-import { notFound } from '../../apimachinery/api-error.js';
-import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
-import { fairnessKey } from '../../apimachinery/user-info.js';
-import type { ReadVersion, StoredEntry } from '../../storage/index.js';
+import { notFound } from '../../apimachinery/api-error.ts';
+import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.ts';
+import { fairnessKey } from '../../apimachinery/user-info.ts';
+import type { ReadVersion, StoredEntry } from '../../storage/index.ts';
 import {
   largeObjectBytes,
   yieldToEventLoop,
   yieldIfOverBudget,
-} from '../../../runtime/scheduler/yield.js';
-import { listParameters, parseResourceVersion } from '../query-options.js';
-import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
+} from '../../../runtime/scheduler/yield.ts';
+import { listParameters, parseResourceVersion } from '../query-options.ts';
+import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
 
 export async function get(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   return { type: 'object', code: 200, entry: await findEntry(deps, request) };

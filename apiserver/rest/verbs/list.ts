@@ -1,10 +1,10 @@
 // Serves LIST: resolves the resourceVersion, selectors and page, then reads the watch cache.
-import { badRequest } from '../../apimachinery/api-error.js';
-import { decodeContinue, type ListVersion } from '../../storage/index.js';
-import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
-import { selectionOf } from '../selector-predicate.js';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import { decodeContinue, type ListVersion } from '../../storage/index.ts';
+import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.ts';
+import type { RestRequest, RestReply } from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import { selectionOf } from '../selector-predicate.ts';
 
 export async function list(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, namespace, query } = request;

@@ -1,16 +1,16 @@
 // Finds the type of a PATCH request and decodes its body.
-import { patchMediaTypes } from '../../apimachinery/patch-media-types.js';
-import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { ApiError, badRequest, unsupportedMediaType } from '../../apimachinery/api-error.js';
-import { JsonSyntaxError, parseJson } from '../../apimachinery/json/json.js';
-import { type Json, isJsonObject } from '../../apimachinery/kube-object.js';
-import { decodeValue } from '../../schema/decode.js';
-import type { RestRequest } from '../rest-request.js';
-import { rejectOversizedBody } from '../size-limits.js';
-import { parseLargeYaml } from '../yaml-worker-client.js';
-import { getString } from '../../apimachinery/field-accessors.js';
-import type { WholeFloat } from '../../apimachinery/json/parser.js';
+import { patchMediaTypes } from '../../apimachinery/patch-media-types.ts';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { ApiError, badRequest, unsupportedMediaType } from '../../apimachinery/api-error.ts';
+import { JsonSyntaxError, parseJson } from '../../apimachinery/json/json.ts';
+import { type Json, isJsonObject } from '../../apimachinery/kube-object.ts';
+import { decodeValue } from '../../schema/decode.ts';
+import type { RestRequest } from '../rest-request.ts';
+import { rejectOversizedBody } from '../size-limits.ts';
+import { parseLargeYaml } from '../yaml-worker-client.ts';
+import { getString } from '../../apimachinery/field-accessors.ts';
+import type { WholeFloat } from '../../apimachinery/json/parser.ts';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 

@@ -1,16 +1,16 @@
 // Applies a patch, maps its errors to API responses and decodes the result.
-import { ApiError, badRequest } from '../../apimachinery/api-error.js';
-import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { redactIfSecret } from '../../apimachinery/redacted.js';
-import { goValue } from '../../patch/managed-fields/go-format.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
-import { applyJsonPatch } from '../../patch/json-patch.js';
-import { applyMergePatch } from '../../patch/merge-patch.js';
-import { requireObjectPatch } from '../../patch/patch-errors.js';
-import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
+import { ApiError, badRequest } from '../../apimachinery/api-error.ts';
+import { invalid, invalidObject } from '../../apimachinery/validation/field-error.ts';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
+import { redactIfSecret } from '../../apimachinery/redacted.ts';
+import { goValue } from '../../patch/managed-fields/go-format.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import type { Type } from '../../apimachinery/compiled-type.ts';
+import { applyJsonPatch } from '../../patch/json-patch.ts';
+import { applyMergePatch } from '../../patch/merge-patch.ts';
+import { requireObjectPatch } from '../../patch/patch-errors.ts';
+import { applyStrategicMergePatch } from '../../patch/strategic-merge.ts';
 
 /**
  * kube-apiserver returns some invalid patches as 500 without a reason. They are client errors, so

@@ -1,26 +1,26 @@
 // Handles the four PATCH types by patching the current object and running the update pipeline. After
 // a conflict, the newer object is patched, so only a patch with a resourceVersion can get a 409.
-import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
-import { badRequest } from '../../apimachinery/api-error.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
-import { cloneJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { maxPatchedBytes } from '../../patch/json-patch.js';
-import { typeOf } from '../../schema/compile-type.js';
-import type { Outcome, StoredObject } from '../../storage/index.js';
-import { writeParameters } from '../query-options.js';
-import { checkName, ensureNamespaceMatches, ownKind, toTypedObject } from '../read-body.js';
-import type { RestDeps } from '../rest-deps.js';
-import type { RestReply, RestRequest } from '../rest-request.js';
-import { rejectOversizedObject } from '../size-limits.js';
-import { mainRules, prepareUpdate, type UpdateRules } from '../update-pipeline.js';
-import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
-import { checkApplyInOtherVersions } from '../conversion/manager-versions.js';
-import { applyTo, checkConfiguration, prepareCreateByApply } from './apply.js';
-import { createOrUpdate } from './create-or-update.js';
-import { patchType, readPatch, type PatchBody } from './patch-body.js';
-import { applyPatch, readPatched } from './patch-helpers.js';
-import { dropNullsInLists } from '../../patch/merge-patch.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import type { Incremental } from '../../apimachinery/incremental.ts';
+import { cloneJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
+import { maxPatchedBytes } from '../../patch/json-patch.ts';
+import { typeOf } from '../../schema/compile-type.ts';
+import type { Outcome, StoredObject } from '../../storage/index.ts';
+import { writeParameters } from '../query-options.ts';
+import { checkName, ensureNamespaceMatches, ownKind, toTypedObject } from '../read-body.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import type { RestReply, RestRequest } from '../rest-request.ts';
+import { rejectOversizedObject } from '../size-limits.ts';
+import { mainRules, prepareUpdate, type UpdateRules } from '../update-pipeline.ts';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.ts';
+import { checkApplyInOtherVersions } from '../conversion/manager-versions.ts';
+import { applyTo, checkConfiguration, prepareCreateByApply } from './apply.ts';
+import { createOrUpdate } from './create-or-update.ts';
+import { patchType, readPatch, type PatchBody } from './patch-body.ts';
+import { applyPatch, readPatched } from './patch-helpers.ts';
+import { dropNullsInLists } from '../../patch/merge-patch.ts';
 
 /** A subresource such as /status passes its own `rules`. */
 export async function patch(

@@ -1,16 +1,16 @@
 // Handles PUT, which replaces an object. Only some kinds allow it to create one.
-import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.js';
-import { conflict } from '../../apimachinery/api-error.js';
-import { copyField } from '../../apimachinery/field-accessors.js';
-import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import type { Mutation, WriteOptions } from '../../storage/index.js';
-import { writeParameters } from '../query-options.js';
-import type { RestDeps } from '../rest-deps.js';
-import type { RestReply, RestRequest } from '../rest-request.js';
-import { mainRules, prepareUpdate, uidMismatch, type UpdateRules } from '../update-pipeline.js';
-import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
-import { createOrUpdate, prepareMissing } from './create-or-update.js';
-import { readObject } from './create.js';
+import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import { conflict } from '../../apimachinery/api-error.ts';
+import { copyField } from '../../apimachinery/field-accessors.ts';
+import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
+import type { Mutation, WriteOptions } from '../../storage/index.ts';
+import { writeParameters } from '../query-options.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import type { RestReply, RestRequest } from '../rest-request.ts';
+import { mainRules, prepareUpdate, uidMismatch, type UpdateRules } from '../update-pipeline.ts';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.ts';
+import { createOrUpdate, prepareMissing } from './create-or-update.ts';
+import { readObject } from './create.ts';
 
 /** Neither a new default nor a webhook changes the content in a controller's update of metadata. */
 const metadataRules: UpdateRules = {

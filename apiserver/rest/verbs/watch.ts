@@ -1,16 +1,16 @@
 // Prepares a watch, which the caller then starts (see PreparedWatch). Invalid requests are rejected
 // here, and later failures are sent as an ERROR event.
-import type { WatchStart } from '../../storage/index.js';
+import type { WatchStart } from '../../storage/index.ts';
 import {
   listParameters,
   parseResourceVersion,
   watchListDisabled,
   type ListParameters,
-} from '../query-options.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
-import type { RestDeps } from '../rest-deps.js';
-import { selectionOf } from '../selector-predicate.js';
-import { escapeFieldValue } from '../../apimachinery/selectors/escape-field-value.js';
+} from '../query-options.ts';
+import type { RestRequest, RestReply } from '../rest-request.ts';
+import type { RestDeps } from '../rest-deps.ts';
+import { selectionOf } from '../selector-predicate.ts';
+import { escapeFieldValue } from '../../apimachinery/selectors/escape-field-value.ts';
 
 export async function watch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, namespace, name, query } = request;

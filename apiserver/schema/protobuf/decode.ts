@@ -1,12 +1,12 @@
 // Decodes application/vnd.kubernetes.protobuf bodies into the JSON that the same Go client would
 // have sent. A message that represents a scalar, such as the IntOrString 0, is only sent when it is
 // set, so its zero value is preserved.
-import { badRequest } from '../../apimachinery/api-error.js';
-import { parseJson, setKey } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { WireError, WireReader, wireType } from '../../../runtime/protobuf/wire-reader.js';
-import { messageNameOf, protobufMagic } from './descriptors.js';
-import { getMessage, nestedMessage, type Message, type MessageField } from './message.js';
+import { badRequest } from '../../apimachinery/api-error.ts';
+import { parseJson, setKey } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { WireError, WireReader, wireType } from '../../../runtime/protobuf/wire-reader.ts';
+import { messageNameOf, protobufMagic } from './descriptors.ts';
+import { getMessage, nestedMessage, type Message, type MessageField } from './message.ts';
 
 const maxDepth = 100;
 

@@ -1,7 +1,7 @@
 // Kubernetes' protobuf descriptors. schemas/protobuf.json maps message -> field -> [number, type,
 // mark]. The marks are `list`, `map` (string keys), `inline` (an embedded Go struct) and `keep` (a
 // pointer or required field, whose zero value is meaningful; other zeros mean unset).
-import { readPackageFile } from '../../paths.js';
+import { readPackageFile } from '../../paths.ts';
 
 export const protobufMediaType = 'application/vnd.kubernetes.protobuf';
 

@@ -3,17 +3,17 @@
 //
 // Everything is written backwards, last field first, so that the length of a nested message is
 // known by the time that `opening` writes its tag and length in front of it.
-import { goRawJson } from '../../apimachinery/json/go-json.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
+import { goRawJson } from '../../apimachinery/json/go-json.ts';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type Json,
   type JsonObject,
-} from '../../apimachinery/kube-object.js';
-import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
-import { messageNameOf, protobufMagic } from './descriptors.js';
-import { getMessage, nestedMessage, type Message, type MessageField } from './message.js';
+} from '../../apimachinery/kube-object.ts';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.ts';
+import { messageNameOf, protobufMagic } from './descriptors.ts';
+import { getMessage, nestedMessage, type Message, type MessageField } from './message.ts';
 
 const writer = new BackwardsWriter(64 * 1024);
 

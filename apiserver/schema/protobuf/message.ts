@@ -1,6 +1,6 @@
 // The compiled form of a protobuf descriptor, which the decoder and the encoder share.
-import { getMessageDescriptor, isMessage, type FieldMark } from './descriptors.js';
-import { embeddedJsonTypes, plainForms, type PlainForm } from './well-known-types.js';
+import { getMessageDescriptor, isMessage, type FieldMark } from './descriptors.ts';
+import { embeddedJsonTypes, plainForms, type PlainForm } from './well-known-types.ts';
 
 export interface MessageField {
   readonly name: string;

@@ -3,12 +3,12 @@
 //
 // The bytes are those of encode.ts. Only messages, lists, maps, times and scalars are handled here.
 // Any other value is parsed and passed to encode.ts, so the rules of each type exist once.
-import { JsonSyntaxError, parseTrustedJson } from '../../apimachinery/json/json.js';
-import { isKey, skipValue } from '../../apimachinery/json/metadata-offsets.js';
-import type { Json } from '../../apimachinery/kube-object.js';
-import { messageNameOf } from './descriptors.js';
-import { encodeValue, type Encoded } from './encode.js';
-import { getMessage, nestedMessage, type Message, type MessageField } from './message.js';
+import { JsonSyntaxError, parseTrustedJson } from '../../apimachinery/json/json.ts';
+import { isKey, skipValue } from '../../apimachinery/json/metadata-offsets.ts';
+import type { Json } from '../../apimachinery/kube-object.ts';
+import { messageNameOf } from './descriptors.ts';
+import { encodeValue, type Encoded } from './encode.ts';
+import { getMessage, nestedMessage, type Message, type MessageField } from './message.ts';
 import {
   backslash,
   closeBrace,
@@ -21,7 +21,7 @@ import {
   quote,
   space,
   zero,
-} from '../../apimachinery/json/char-codes.js';
+} from '../../apimachinery/json/char-codes.ts';
 
 const lengthType = 2;
 const maxOutputBytes = 128 * 1024;

@@ -1,8 +1,8 @@
 // Converts messages that are not objects in JSON: times, quantities, IntOrString and raw JSON.
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { formatTime } from '../../apimachinery/time.js';
-import { WireError } from '../../../runtime/protobuf/wire-reader.js';
+import { stringifyJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { formatTime } from '../../apimachinery/time.ts';
+import { WireError } from '../../../runtime/protobuf/wire-reader.ts';
 
 export interface PlainForm {
   /**

@@ -5,7 +5,7 @@
 // limits the characters that the search may read.
 import { createRequire } from 'node:module';
 import type * as Re2js from 're2js';
-import { patternSize, maxPatternSize } from './pattern-size.js';
+import { patternSize, maxPatternSize } from './pattern-size.ts';
 
 class ReadLimitError extends Error {}
 

@@ -1,7 +1,7 @@
 // Reads and validates the fields of x-kubernetes-validations rules, without compiling their CEL.
-import type { FieldError } from '../../apimachinery/validation/field-error.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { checkConstraints, constraintBuilders } from './constraint-table.js';
+import type { FieldError } from '../../apimachinery/validation/field-error.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { checkConstraints, constraintBuilders } from './constraint-table.ts';
 
 /** Unset string fields are ''. */
 export interface ValidationRule {

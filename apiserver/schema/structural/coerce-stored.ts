@@ -1,13 +1,13 @@
 // Coerces a stored custom resource as apiextensions does when it decodes from storage: drops
 // unknown fields and malformed metadata, and applies the current defaults of its stored version.
-import { chargeIteration, largeObjectBytes } from '../../../runtime/scheduler/yield.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { objectMeta, typeOf } from '../compile-type.js';
-import { findDecodeError } from '../decode-error.js';
-import { fillDefaults, maxDefaultBytes, smallDefaultBytes } from '../defaults.js';
-import type { SchemaName, TypeRegistry } from '../type-registry.js';
-import { prune } from '../prune.js';
-import { embeddedResources } from './validate-custom-resource.js';
+import { chargeIteration, largeObjectBytes } from '../../../runtime/scheduler/yield.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.ts';
+import { objectMeta, typeOf } from '../compile-type.ts';
+import { findDecodeError } from '../decode-error.ts';
+import { fillDefaults, maxDefaultBytes, smallDefaultBytes } from '../defaults.ts';
+import type { SchemaName, TypeRegistry } from '../type-registry.ts';
+import { prune } from '../prune.ts';
+import { embeddedResources } from './validate-custom-resource.ts';
 
 /** A new default in the items of a list can multiply the size of an object. */
 const maxGrowthFactor = 16;

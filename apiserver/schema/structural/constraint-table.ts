@@ -5,9 +5,9 @@ import {
   required,
   unsupported,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { Json } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { Json } from '../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
 
 /** Returns undefined if the node is valid. */
 export type Constraint<Node = SchemaNode> = (node: Node, path: string) => FieldError | undefined;

@@ -1,8 +1,8 @@
 // Constraints on CRD schema nodes, indexed by keyword so that large schemas are checked quickly.
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { isKeywordSet } from './schema-path.js';
-import { constraintBuilders, type Constraint } from './constraint-table.js';
-import { invalid } from '../../apimachinery/validation/field-error.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { isKeywordSet } from './schema-path.ts';
+import { constraintBuilders, type Constraint } from './constraint-table.ts';
+import { invalid } from '../../apimachinery/validation/field-error.ts';
 
 export type KeywordConstraints = ReadonlyMap<string, readonly Constraint[]>;
 type NodePredicate = (node: SchemaNode) => boolean;

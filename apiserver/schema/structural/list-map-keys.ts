@@ -1,7 +1,7 @@
 // Correlates list items between an old and a new object. Only map lists can be correlated.
-import { equalJson, stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { equalJson, stringifyJson } from '../../apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
 
 /**
  * Returns a function that finds an item's old counterpart, or undefined if it is not a map list.

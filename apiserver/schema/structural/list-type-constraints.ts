@@ -1,9 +1,9 @@
 // The constraints that x-kubernetes-list-type places on a list's items and key properties.
-import { ownValue } from '../../apimachinery/json/json.js';
-import { invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { propertyPath } from './schema-path.js';
-import { checkConstraints, constraintBuilders, type Constraint } from './constraint-table.js';
+import { ownValue } from '../../apimachinery/json/json.ts';
+import { invalid, type FieldError } from '../../apimachinery/validation/field-error.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { propertyPath } from './schema-path.ts';
+import { checkConstraints, constraintBuilders, type Constraint } from './constraint-table.ts';
 
 const { requiredIf, forbiddenIf, invalidIf } = constraintBuilders<SchemaNode>();
 const listType = 'x-kubernetes-list-type';

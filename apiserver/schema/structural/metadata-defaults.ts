@@ -1,10 +1,10 @@
 // Prunes unknown fields from defaults for the metadata of embedded resources.
-import { cloneJson } from '../../apimachinery/json/json.js';
-import type { Json } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { objectMeta } from '../compile-type.js';
-import { prune } from '../prune.js';
-import { embeddedResources } from './validate-custom-resource.js';
+import { cloneJson } from '../../apimachinery/json/json.ts';
+import type { Json } from '../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { objectMeta } from '../compile-type.ts';
+import { prune } from '../prune.ts';
+import { embeddedResources } from './validate-custom-resource.ts';
 
 /** Prunes a default value that contains whole embedded resources. */
 export function prunedDefault(value: Json, node: SchemaNode): Json {

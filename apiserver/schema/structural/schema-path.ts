@@ -1,6 +1,6 @@
 // Traverses a CRD schema, giving each node its error path and role. Nodes outside allOf, anyOf,
 // oneOf and not define the structure, while nodes in those branches only validate values.
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
 
 export interface LocatedNode {
   readonly node: SchemaNode;

@@ -1,13 +1,13 @@
 // The constraints of a structural schema on each node, by role. Nodes outside junctors must declare
 // their type, and nodes inside them may only validate values.
-import { invalid } from '../../apimachinery/validation/field-error.js';
+import { invalid } from '../../apimachinery/validation/field-error.ts';
 import {
   type SchemaNode,
   keepsUnknown,
   isEmbeddedResource,
-} from '../../apimachinery/schema-node.js';
-import { isKeywordSet, keywordsOf, propertyPath, type SchemaLocation } from './schema-path.js';
-import { constraintBuilders, type Constraint } from './constraint-table.js';
+} from '../../apimachinery/schema-node.ts';
+import { isKeywordSet, keywordsOf, propertyPath, type SchemaLocation } from './schema-path.ts';
+import { constraintBuilders, type Constraint } from './constraint-table.ts';
 
 type NodePredicate = (node: SchemaNode) => boolean;
 

@@ -1,24 +1,24 @@
 // Validates a CRD's defaults against its own schema. Nested defaults are not applied first, so each
 // default must include its required fields.
-import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.ts';
 import {
   invalid,
   formatFieldErrors,
   maxFieldErrors,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
+} from '../../apimachinery/validation/field-error.ts';
+import { isJsonObject, type Json } from '../../apimachinery/kube-object.ts';
 import {
   type SchemaNode,
   keepsUnknown,
   isEmbeddedResource,
-} from '../../apimachinery/schema-node.js';
-import { checkValue } from './value-validation/validate.js';
-import { nestError } from './value-validation/context.js';
-import { MatchBudget } from '../regex/re2.js';
-import { defaultRelease, type Release } from '../../releases/release.js';
-import { propertyPath, type LocatedNode } from './schema-path.js';
-import { validateEmbeddedResource, embeddedResources } from './validate-custom-resource.js';
+} from '../../apimachinery/schema-node.ts';
+import { checkValue } from './value-validation/validate.ts';
+import { nestError } from './value-validation/context.ts';
+import { MatchBudget } from '../regex/re2.ts';
+import { defaultRelease, type Release } from '../../releases/release.ts';
+import { propertyPath, type LocatedNode } from './schema-path.ts';
+import { validateEmbeddedResource, embeddedResources } from './validate-custom-resource.ts';
 
 /**
  * Returns errors in schema order, stopping soon after maxFieldErrors. The schema must be

@@ -1,17 +1,17 @@
 // Validates the keywords in a CRD schema. It applies the per-node constraints of
 // keyword-constraints.ts and the restrictions inside server-managed metadata.
-import { maxFieldErrors, type FieldError } from '../../apimachinery/validation/field-error.js';
-import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
+import { maxFieldErrors, type FieldError } from '../../apimachinery/validation/field-error.ts';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.ts';
 import {
   unsupportedKeywordConstraints,
   keywordConstraints,
   type KeywordConstraints,
-} from './keyword-constraints.js';
-import { listItemErrors } from './list-type-constraints.js';
-import { branchesAt, propertyPath, type LocatedNode } from './schema-path.js';
-import { checkConstraints, constraintBuilders, type Constraint } from './constraint-table.js';
-import { sorted } from './structural.js';
-import { celRuleFieldErrors } from './cel-rule-fields.js';
+} from './keyword-constraints.ts';
+import { listItemErrors } from './list-type-constraints.ts';
+import { branchesAt, propertyPath, type LocatedNode } from './schema-path.ts';
+import { checkConstraints, constraintBuilders, type Constraint } from './constraint-table.ts';
+import { sorted } from './structural.ts';
+import { celRuleFieldErrors } from './cel-rule-fields.ts';
 
 /** Returns sorted errors, stopping once there are more than a response can list. */
 export function keywordErrors(schema: SchemaNode, path: string): FieldError[] {

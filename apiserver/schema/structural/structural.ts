@@ -1,18 +1,18 @@
 // Checks that a CRD schema is structural, so that objects can be pruned, defaulted and merged
 // without evaluating allOf, anyOf, oneOf or not.
-import { maxErrorCharacters } from '../../apimachinery/api-error.js';
-import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
+import { maxErrorCharacters } from '../../apimachinery/api-error.ts';
+import { compareUtf8 } from '../../apimachinery/utf8-compare.ts';
 import {
   invalid,
   required,
   maxFieldErrors,
   type FieldError,
-} from '../../apimachinery/validation/field-error.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { goPattern, PatternError } from '../regex/re2.js';
-import { patternSize } from '../regex/pattern-size.js';
-import { branchesAt, walkSchema, propertyPath, type LocatedNode } from './schema-path.js';
-import { rulesFor } from './structural-constraints.js';
+} from '../../apimachinery/validation/field-error.ts';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
+import { goPattern, PatternError } from '../regex/re2.ts';
+import { patternSize } from '../regex/pattern-size.ts';
+import { branchesAt, walkSchema, propertyPath, type LocatedNode } from './schema-path.ts';
+import { rulesFor } from './structural-constraints.ts';
 
 /** Returns sorted errors, stopping once there are more than a response can list. */
 export function structuralErrors(schema: SchemaNode, path: string): FieldError[] {

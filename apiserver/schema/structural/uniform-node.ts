@@ -1,6 +1,6 @@
 // The nodes of a parsed schema have many different shapes and lack most keywords, which makes every
 // keyword lookup slow in V8. Validation reads copies that all have the same shape.
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.ts';
 
 const copies = new WeakMap<SchemaNode, SchemaNode>();
 

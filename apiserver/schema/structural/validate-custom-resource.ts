@@ -6,23 +6,23 @@ import {
   maxFieldErrors,
   type FieldError,
   withSortedKeys,
-} from '../../apimachinery/validation/field-error.js';
-import { ownValue, setKey } from '../../apimachinery/json/json.js';
+} from '../../apimachinery/validation/field-error.ts';
+import { ownValue, setKey } from '../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type ObjectMeta,
-} from '../../apimachinery/kube-object.js';
-import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
-import { validateDns1035Label } from '../../apimachinery/validation/names.js';
-import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
-import { objectMeta } from '../compile-type.js';
-import { findDecodeError } from '../decode-error.js';
-import { identityOf } from '../unique-items.js';
-import { uniformNode } from './uniform-node.js';
-import { join } from './value-validation/context.js';
-import { checkValue, type CheckOptions } from './value-validation/validate.js';
+} from '../../apimachinery/kube-object.ts';
+import { validateObjectMeta } from '../../apimachinery/validation/object-meta.ts';
+import { validateDns1035Label } from '../../apimachinery/validation/names.ts';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.ts';
+import { objectMeta } from '../compile-type.ts';
+import { findDecodeError } from '../decode-error.ts';
+import { identityOf } from '../unique-items.ts';
+import { uniformNode } from './uniform-node.ts';
+import { join } from './value-validation/context.ts';
+import { checkValue, type CheckOptions } from './value-validation/validate.ts';
 
 /** Returns all errors, stopping soon after maxFieldErrors. `path` is '' for a whole object. */
 export function validateCustomResource(

@@ -1,6 +1,6 @@
 // The labels and fields by which objects and watchers are indexed. An index only narrows the
 // candidates. The request's whole selector still decides about each of them.
-import type { CacheEntry } from './watch-cache-types.js';
+import type { CacheEntry } from './watch-cache-types.ts';
 
 /** A label key or a selectable field. */
 export interface Attribute {

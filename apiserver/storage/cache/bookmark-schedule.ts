@@ -1,8 +1,8 @@
 // The times of the next bookmarks of one kind's watchers. As in kube-apiserver, they are rounded to
 // whole seconds. Thousands of watchers then need few timers, those of one second share an event, and
 // those of one connection share a write to its socket.
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { Stop } from './watch-cache-types.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { Stop } from './watch-cache-types.ts';
 
 interface Recipient {
   onBookmarkDue(): void;

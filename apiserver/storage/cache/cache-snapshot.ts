@@ -1,8 +1,8 @@
 // The objects and indexes of one kind at one revision, from which the pages of a list are read
 // (KEP-4988). A snapshot costs memory only for what has changed since it was taken.
-import type { WatchFilter } from './cache-watcher.js';
-import { indexPrefixOf } from './entry-indexes.js';
-import { EntryRange, MergedRanges, type EntryTree, type OrderedEntries } from './entry-range.js';
+import type { WatchFilter } from './cache-watcher.ts';
+import { indexPrefixOf } from './entry-indexes.ts';
+import { EntryRange, MergedRanges, type EntryTree, type OrderedEntries } from './entry-range.ts';
 
 /** Indexes are compared by counting up to this many of their candidates. */
 const maxCountedCandidates = 2_000;

@@ -1,9 +1,9 @@
 // The inputs of one kind's watch cache: the shared store watch, the kind and the limits.
-import type { EntryReader } from './entry.js';
-import type { Codec } from '../codec.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { KeyValueStore, Tracer } from '../../../store/index.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+import type { EntryReader } from './entry.ts';
+import type { Codec } from '../codec.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { KeyValueStore, Tracer } from '../../../store/index.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 /** The store watch that feeds all caches. */
 export interface CacheSource {

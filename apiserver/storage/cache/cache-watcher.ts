@@ -29,26 +29,26 @@
 // The place is kept in two forms. `#position` is an index into the history, and is useless after an
 // eviction. `#cursor` is a revision, from which the store can replay. It also has a path, because
 // one transaction can change several objects and the sink can fill up between them.
-import { ApiError, internalError } from '../../apimachinery/api-error.js';
-import type { Page, SharedReplay } from '../shared-replay.js';
-import { UnreadableValue } from '../decryption-state.js';
-import type { Equality } from './attribute.js';
-import type { BookmarkSchedule } from './bookmark-schedule.js';
+import { ApiError, internalError } from '../../apimachinery/api-error.ts';
+import type { Page, SharedReplay } from '../shared-replay.ts';
+import { UnreadableValue } from '../decryption-state.ts';
+import type { Equality } from './attribute.ts';
+import type { BookmarkSchedule } from './bookmark-schedule.ts';
 import {
   createWatchEvent,
   type Change,
   type EventHistory,
   type WatchCursor,
-} from './event-history.js';
+} from './event-history.ts';
 import {
   sparseBytesOf,
   type CacheEntry,
   type WatchFrameEvent,
   type WatchSink,
-} from './watch-cache-types.js';
-import { tooOldVersion } from './version-errors.js';
-import type { Tracer } from '../../../store/index.js';
-import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+} from './watch-cache-types.ts';
+import { tooOldVersion } from './version-errors.ts';
+import type { Tracer } from '../../../store/index.ts';
+import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
 
 export interface WatchFilter {
   /** Unset for a cluster-scoped kind. */

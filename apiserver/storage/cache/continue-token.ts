@@ -1,7 +1,7 @@
 // Continue tokens: where the next page of a list starts and at which revision. The encoding is the public one
 // of kube-apiserver (base64url of {v, rv, start}); rv -1 means "from this key on, at the newest revision".
-import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { badRequest, type ApiError } from '../../apimachinery/api-error.js';
+import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
+import { badRequest, type ApiError } from '../../apimachinery/api-error.ts';
 
 const version = 'meta.k8s.io/v1';
 

@@ -1,15 +1,15 @@
 // Indexes the objects of one kind by the attributes that clients select. An index is built when a
 // request first needs it. Only the index of Pods by node is built ahead of any request.
-import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import { fieldAttribute, type Attribute } from './attribute.js';
-import type { WatchFilter } from './cache-watcher.js';
-import { createEntryTree, type EntryTree } from './entry-range.js';
-import type { EntryTable } from './entry-table.js';
-import type { StoredEntry } from './entry.js';
-import { ExpiringMap } from './expiring-map.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+import { toUtf8SortKey } from '../../apimachinery/utf8-compare.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
+import { fieldAttribute, type Attribute } from './attribute.ts';
+import type { WatchFilter } from './cache-watcher.ts';
+import { createEntryTree, type EntryTree } from './entry-range.ts';
+import type { EntryTable } from './entry-table.ts';
+import type { StoredEntry } from './entry.ts';
+import { ExpiringMap } from './expiring-map.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 /** An index in use is never evicted, because building one costs more than a scan. */
 const maxIndexes = 8;

@@ -1,9 +1,9 @@
 // Consecutive entries of a B-tree whose keys end in the entries' paths. Each key has passed through
 // `toUtf8SortKey`, so that the tree has the order of the store.
 import sortedBtree from 'sorted-btree';
-import { compareUtf8, toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import type { StoredEntry } from './entry.js';
+import { compareUtf8, toUtf8SortKey } from '../../apimachinery/utf8-compare.ts';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import type { StoredEntry } from './entry.ts';
 
 const { default: BTree } = sortedBtree;
 

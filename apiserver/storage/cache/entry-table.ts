@@ -1,10 +1,10 @@
 // The objects of one kind by path (`namespace/name` or `name`). A B-tree keeps them in key order
 // for lists. A Map serves single lookups, because comparing long similar keys took 5% of a GET.
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js';
-import { toUtf8SortKey } from '../../apimachinery/utf8-compare.js';
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import { createEntryTree, EntryRange, type EntryTree } from './entry-range.js';
-import type { StoredEntry } from './entry.js';
+import { toUtf8SortKey } from '../../apimachinery/utf8-compare.ts';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { createEntryTree, EntryRange, type EntryTree } from './entry-range.ts';
+import type { StoredEntry } from './entry.ts';
 
 /** The default node size of sorted-btree. */
 const maxNodeSize = 32;

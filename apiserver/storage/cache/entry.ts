@@ -2,21 +2,21 @@
 // lazily, except where that would fragment the memory. The served bytes then replace the stored
 // bytes. On a full heap, labels and fields are not kept, because one list with a selector would add
 // them for every object.
-import { parseTrustedJson } from '../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
+import { parseTrustedJson } from '../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.ts';
 import {
   metadataText,
   textWithoutManagedFields,
-} from '../../apimachinery/json/metadata-offsets.js';
-import { parseStored, type Codec } from '../codec.js';
-import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
-import { withStorageKey } from '../decryption-state.js';
-import { createMemberReader, type MemberReader } from '../../apimachinery/json/member-reader.js';
-import { getStringMap } from '../../apimachinery/field-accessors.js';
-import type { CacheEntry } from './watch-cache-types.js';
-import { copyString } from '../../apimachinery/json/util.js';
-import { openBrace } from '../../apimachinery/json/char-codes.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+} from '../../apimachinery/json/metadata-offsets.ts';
+import { parseStored, type Codec } from '../codec.ts';
+import { largeObjectBytes } from '../../../runtime/scheduler/yield.ts';
+import { withStorageKey } from '../decryption-state.ts';
+import { createMemberReader, type MemberReader } from '../../apimachinery/json/member-reader.ts';
+import { getStringMap } from '../../apimachinery/field-accessors.ts';
+import type { CacheEntry } from './watch-cache-types.ts';
+import { copyString } from '../../apimachinery/json/util.ts';
+import { openBrace } from '../../apimachinery/json/char-codes.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 /** How the entries of one served kind are read. */
 export interface EntryReader {

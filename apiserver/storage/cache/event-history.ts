@@ -1,8 +1,8 @@
 // The recent changes of one kind, oldest first, so that a watch can start from a recent revision.
 // It is bounded by count, bytes and age, and older changes are replayed from the store.
-import type { Codec } from '../codec.js';
-import type { StoredEntry } from './entry.js';
-import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.js';
+import type { Codec } from '../codec.ts';
+import type { StoredEntry } from './entry.ts';
+import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.ts';
 
 const overheadBytes = 300;
 /** This many changes are kept whatever their age, as in kube-apiserver. */

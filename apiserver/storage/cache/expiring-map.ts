@@ -1,7 +1,7 @@
 // Holds a kind's indexes, snapshots or replayed pages until they expire, or memory is short.
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { Stop } from './watch-cache-types.js';
-import { Reclaimable, type Memory } from '../../../runtime/memory/memory.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { Stop } from './watch-cache-types.ts';
+import { Reclaimable, type Memory } from '../../../runtime/memory/memory.ts';
 
 interface Slot<V> {
   readonly value: V;

@@ -1,9 +1,9 @@
 // Loads all objects of a kind at one revision, in pages, so that a large kind blocks neither the
 // store nor the event loop.
-import { mapStoreErrors } from '../store-errors.js';
-import { encodeKey } from '../keys.js';
-import { prefixEnd, type KeyValue, type KeyValueStore } from '../../../store/index.js';
-import { scheduler } from '../../../runtime/scheduler/scheduler.js';
+import { mapStoreErrors } from '../store-errors.ts';
+import { encodeKey } from '../keys.ts';
+import { prefixEnd, type KeyValue, type KeyValueStore } from '../../../store/index.ts';
+import { scheduler } from '../../../runtime/scheduler/scheduler.ts';
 
 const pageSize = 2_000;
 

@@ -1,26 +1,26 @@
 // Reads one page of a kind's objects. All pages of a list show one revision. They come from a
 // snapshot of the cache while it has one for that revision, and otherwise from the store's history.
-import { ApiError, gone } from '../../apimachinery/api-error.js';
-import { StoreError, prefixEnd, type RangeResult } from '../../../store/index.js';
-import type { CacheSnapshot } from './cache-snapshot.js';
-import { decodeContinue, encodeContinue } from './continue-token.js';
-import type { StoredEntry } from './entry.js';
-import type { WatchCache } from './watch-cache.js';
-import type { ReadVersion } from './read-version.js';
-import { toApiError } from '../store-errors.js';
-import { decodeKey, encodeKey } from '../keys.js';
+import { ApiError, gone } from '../../apimachinery/api-error.ts';
+import { StoreError, prefixEnd, type RangeResult } from '../../../store/index.ts';
+import type { CacheSnapshot } from './cache-snapshot.ts';
+import { decodeContinue, encodeContinue } from './continue-token.ts';
+import type { StoredEntry } from './entry.ts';
+import type { WatchCache } from './watch-cache.ts';
+import type { ReadVersion } from './read-version.ts';
+import { toApiError } from '../store-errors.ts';
+import { decodeKey, encodeKey } from '../keys.ts';
 import {
   firstPageLimit,
   maxPageBytes,
   memoryOf,
   nextPageLimit,
   targetPageBytes,
-} from '../page-limit.js';
-import type { ResponseHold } from '../../../runtime/memory/response-hold.js';
-import { UnreadableValue } from '../decryption-state.js';
-import type { ListPage } from './watch-cache-types.js';
-import type { WatchFilter } from './cache-watcher.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+} from '../page-limit.ts';
+import type { ResponseHold } from '../../../runtime/memory/response-hold.ts';
+import { UnreadableValue } from '../decryption-state.ts';
+import type { ListPage } from './watch-cache-types.ts';
+import type { WatchFilter } from './cache-watcher.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
 
 export type ListVersion = ReadVersion | { readonly type: 'exact'; readonly revision: number };
 

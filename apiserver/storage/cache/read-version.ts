@@ -1,5 +1,5 @@
 // The consistency requirement of a read, and the starting point of a watch.
-import type { StoredEntry } from './entry.js';
+import type { StoredEntry } from './entry.ts';
 
 /** How stale a read may be. `fresh` reflects every write acknowledged before the call. */
 export type ReadVersion =

@@ -1,9 +1,9 @@
 // Fetches the store's current revision, batching concurrent callers. A caller never joins a request
 // that is already in flight, so the result covers every write acknowledged before the call.
 import { setImmediate } from 'node:timers/promises';
-import { encodeKey } from '../keys.js';
-import { mapStoreErrors } from '../store-errors.js';
-import type { KeyValueStore } from '../../../store/index.js';
+import { encodeKey } from '../keys.ts';
+import { mapStoreErrors } from '../store-errors.ts';
+import type { KeyValueStore } from '../../../store/index.ts';
 
 export class RevisionFetcher {
   readonly #store: KeyValueStore;

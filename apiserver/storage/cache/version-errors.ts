@@ -1,6 +1,6 @@
 // The errors for a revision that the server has not reached or no longer serves. They use
 // apimachinery's messages and causes, which client-go checks before it falls back.
-import { ApiError, gone } from '../../apimachinery/api-error.js';
+import { ApiError, gone } from '../../apimachinery/api-error.ts';
 
 export function tooLargeVersion(requested: number, current: number): ApiError {
   return new ApiError(

@@ -1,33 +1,33 @@
 // Runs one store watch over the whole registry and dispatches its events to a WatchCache per served
 // kind. All caches are at the same revision, so one number tracks their freshness.
-import { apiVersionOf } from '../../apimachinery/kube-object.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { Codec } from '../codec.js';
-import type { StorageHooks } from '../storage-hooks.js';
-import { RevisionFetcher } from './revision-fetcher.js';
+import { apiVersionOf } from '../../apimachinery/kube-object.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
+import { Codec } from '../codec.ts';
+import type { StorageHooks } from '../storage-hooks.ts';
+import { RevisionFetcher } from './revision-fetcher.ts';
 import {
   decodeKey,
   encodeKey,
   type KeyedResource,
   type KeyLayout,
   type StoredKind,
-} from '../keys.js';
-import type { CacheLimits, CacheSource } from './cache-source.js';
-import { WatchCache } from './watch-cache.js';
-import type { Stop } from './watch-cache-types.js';
-import { tooLargeVersion } from './version-errors.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
+} from '../keys.ts';
+import type { CacheLimits, CacheSource } from './cache-source.ts';
+import { WatchCache } from './watch-cache.ts';
+import type { Stop } from './watch-cache-types.ts';
+import { tooLargeVersion } from './version-errors.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
 import {
   prefixEnd,
   StoreError,
   type KeyValueStore,
   type Tracer,
   type WatchEvent,
-} from '../../../store/index.js';
-import { scheduler } from '../../../runtime/scheduler/scheduler.js';
-import { Memory } from '../../../runtime/memory/memory.js';
+} from '../../../store/index.ts';
+import { scheduler } from '../../../runtime/scheduler/scheduler.ts';
+import { Memory } from '../../../runtime/memory/memory.ts';
 
-export { WatchCache } from './watch-cache.js';
+export { WatchCache } from './watch-cache.ts';
 
 /** The part of a resource descriptor that the caches need. */
 export interface CachedResource extends KeyedResource {

@@ -1,5 +1,5 @@
 // The types that pass from the watch cache through rest/ to http/. Entries hold wire-ready JSON.
-import type { KubeObject } from '../../apimachinery/kube-object.js';
+import type { KubeObject } from '../../apimachinery/kube-object.ts';
 
 /** One object as it is served: immutable, shared by every reader. */
 export interface CacheEntry {

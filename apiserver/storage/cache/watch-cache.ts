@@ -2,28 +2,28 @@
 // needs and is served from memory. Taking a snapshot and attaching a watcher is one synchronous
 // step, so no event is missed. On a historical store, only informers load the cache, and other
 // reads go to the store.
-import { serviceUnavailable, type ApiError } from '../../apimachinery/api-error.js';
-import type { CachedKind, CacheLimits, CacheSource } from './cache-source.js';
-import { StoredEntry, type EntryReader } from './entry.js';
-import { EntryTable } from './entry-table.js';
-import { Change } from './event-history.js';
-import { isEncrypted, isUndecryptable, UnreadableValue } from '../decryption-state.js';
-import { mapStoreErrors, WatchesSuspendedError } from '../store-errors.js';
-import { decodeKey, encodeKey } from '../keys.js';
-import { loadKind } from './initial-list.js';
-import { WatcherSet } from './watcher-set.js';
-import type { ReadVersion, WatchStart } from './read-version.js';
-import { tooLargeVersion } from './version-errors.js';
-import type { PreparedWatch, Stop } from './watch-cache-types.js';
-import type { WatchFilter, CacheWatcherOptions } from './cache-watcher.js';
-import { CacheSnapshot } from './cache-snapshot.js';
-import { EntryIndexes, nodeNameField } from './entry-indexes.js';
-import { ExpiringMap } from './expiring-map.js';
-import type { FinishedWrite } from './fan-out.js';
-import { unpooled } from '../../../runtime/memory/unpooled.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+import { serviceUnavailable, type ApiError } from '../../apimachinery/api-error.ts';
+import type { CachedKind, CacheLimits, CacheSource } from './cache-source.ts';
+import { StoredEntry, type EntryReader } from './entry.ts';
+import { EntryTable } from './entry-table.ts';
+import { Change } from './event-history.ts';
+import { isEncrypted, isUndecryptable, UnreadableValue } from '../decryption-state.ts';
+import { mapStoreErrors, WatchesSuspendedError } from '../store-errors.ts';
+import { decodeKey, encodeKey } from '../keys.ts';
+import { loadKind } from './initial-list.ts';
+import { WatcherSet } from './watcher-set.ts';
+import type { ReadVersion, WatchStart } from './read-version.ts';
+import { tooLargeVersion } from './version-errors.ts';
+import type { PreparedWatch, Stop } from './watch-cache-types.ts';
+import type { WatchFilter, CacheWatcherOptions } from './cache-watcher.ts';
+import { CacheSnapshot } from './cache-snapshot.ts';
+import { EntryIndexes, nodeNameField } from './entry-indexes.ts';
+import { ExpiringMap } from './expiring-map.ts';
+import type { FinishedWrite } from './fan-out.ts';
+import { unpooled } from '../../../runtime/memory/unpooled.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 /**
  * While a page is converted to its served form, it is in memory twice. A page above this size is

@@ -1,9 +1,9 @@
 // Indexes the watchers of one kind by their scope (an object, a namespace or the cluster), and then
 // by one equality of their selector, so that a change visits only the watchers that may match it.
-import type { Attribute } from './attribute.js';
-import type { CacheWatcher } from './cache-watcher.js';
-import { namespaceOf } from './entry.js';
-import type { Change } from './event-history.js';
+import type { Attribute } from './attribute.ts';
+import type { CacheWatcher } from './cache-watcher.ts';
+import { namespaceOf } from './entry.ts';
+import type { Change } from './event-history.ts';
 
 /** Each change reads every attribute of its scopes. Watchers of further ones are not indexed. */
 const maxAttributesPerScope = 16;

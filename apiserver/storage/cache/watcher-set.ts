@@ -1,23 +1,23 @@
 // The open watches of one kind, and the event history from which they start or catch up.
-import { SharedReplay } from '../shared-replay.js';
-import type { Codec } from '../codec.js';
-import { BookmarkSchedule } from './bookmark-schedule.js';
-import type { CachedKind, CacheLimits } from './cache-source.js';
-import type { EntryReader, StoredEntry } from './entry.js';
-import { Change, createWatchEvent, EventHistory } from './event-history.js';
-import { FanOut, maxDirectRecipients } from './fan-out.js';
-import type { WatchStart } from './read-version.js';
-import type { Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
+import { SharedReplay } from '../shared-replay.ts';
+import type { Codec } from '../codec.ts';
+import { BookmarkSchedule } from './bookmark-schedule.ts';
+import type { CachedKind, CacheLimits } from './cache-source.ts';
+import type { EntryReader, StoredEntry } from './entry.ts';
+import { Change, createWatchEvent, EventHistory } from './event-history.ts';
+import { FanOut, maxDirectRecipients } from './fan-out.ts';
+import type { WatchStart } from './read-version.ts';
+import type { Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.ts';
 import {
   CacheWatcher,
   type CacheWatcherSource,
   type WatchFilter,
   type CacheWatcherOptions,
-} from './cache-watcher.js';
-import { WatcherIndex } from './watcher-index.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+} from './cache-watcher.ts';
+import { WatcherIndex } from './watcher-index.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 /** The maximum number of watcher IDs in a trace event. */
 const maxTracedWatchers = 20;

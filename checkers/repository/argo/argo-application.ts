@@ -13,34 +13,34 @@ import {
   getStrings,
   isEmpty,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import { groupKindOf } from '../../group-kind.js';
-import { listEntries } from '../files/find-files.js';
-import { locatePinnedChart } from '../helm/locate-pinned-chart.js';
-import { findKustomization } from '../kustomize/program.js';
-import { isSameUrl, type Checkout } from '../model/checkout.js';
-import { applicationFields } from '../model/delivery-fields.js';
-import type { RenderedManifest, Rendering } from '../model/rendering.js';
-import { isUrl } from '../model/project-format.js';
-import { portablePath } from '../files/root.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import { listEntries } from '../files/find-files.ts';
+import { locatePinnedChart } from '../helm/locate-pinned-chart.ts';
+import { findKustomization } from '../kustomize/program.ts';
+import { isSameUrl, type Checkout } from '../model/checkout.ts';
+import { applicationFields } from '../model/delivery-fields.ts';
+import type { RenderedManifest, Rendering } from '../model/rendering.ts';
+import { isUrl } from '../model/project-format.ts';
+import { portablePath } from '../files/root.ts';
 import {
   passivePolicy,
   withMetadata,
   type DeliveryContent,
   type DeliveryContext,
   type GitOpsKind,
-} from '../model/delivery.js';
-import { NotRendered, Pinned } from '../model/not-rendered.js';
-import type { GitSource, Location } from '../model/source-resolver.js';
-import { assignment, prepareRelease } from '../helm/prepare-release.js';
-import { hasManifests, readFiles, renderOverlay } from '../overlay/render-overlay.js';
-import { locateRemoteChart } from '../helm/locate-remote-chart.js';
-import { findArgoChart } from './argo-remote-chart.js';
-import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
-import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
+} from '../model/delivery.ts';
+import { NotRendered, Pinned } from '../model/not-rendered.ts';
+import type { GitSource, Location } from '../model/source-resolver.ts';
+import { assignment, prepareRelease } from '../helm/prepare-release.ts';
+import { hasManifests, readFiles, renderOverlay } from '../overlay/render-overlay.ts';
+import { locateRemoteChart } from '../helm/locate-remote-chart.ts';
+import { findArgoChart } from './argo-remote-chart.ts';
+import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.ts';
+import { escapeRegExp } from '../../../runtime/text/escape-regexp.ts';
 
 const group = 'argoproj.io';
 

@@ -1,9 +1,9 @@
 // Finds the chart that an Application takes from a Helm repository or an OCI registry.
-import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { getText } from '../helm/chart-dependencies.js';
-import { parseVersion, splitOciUrl } from '../helm/remote-chart.js';
-import type { ChartVersion, RemoteChart } from '../model/chart.js';
+import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { getText } from '../helm/chart-dependencies.ts';
+import { parseVersion, splitOciUrl } from '../helm/remote-chart.ts';
+import type { ChartVersion, RemoteChart } from '../model/chart.ts';
 
 /**
  * Returns the chart of an Application's source, if it is not in Git. With `chart`, a URL without a

@@ -8,9 +8,9 @@ import {
   getOptionalBool,
   getString,
   getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ApplyOptions, SyncPolicy } from '../model/delivery.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ApplyOptions, SyncPolicy } from '../model/delivery.ts';
 
 const annotationOf = ({ metadata }: KubeObject, key: string): string =>
   getString(metadata, 'annotations', key);

@@ -3,19 +3,19 @@
 // https://fluxcd.control-plane.io/operator/flux-sync/
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { maxBy } from '../../../runtime/collections/collections.js';
-import { isInside, leadsOut, resolveInside, resolveLinks, withParents } from '../files/root.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { maxBy } from '../../../runtime/collections/collections.ts';
+import { isInside, leadsOut, resolveInside, resolveLinks, withParents } from '../files/root.ts';
 import {
   parseFields,
   readText,
   selectFields,
   selectString,
   type SourceField,
-} from '../files/source-files.js';
-import { withinSource } from '../flux/flux-sources.js';
-import { hasNamedSegment } from '../model/checkout.js';
+} from '../files/source-files.ts';
+import { withinSource } from '../flux/flux-sources.ts';
+import { hasNamedSegment } from '../model/checkout.ts';
 
 /** All paths are real ones. */
 export interface Bootstrap {

@@ -4,18 +4,18 @@
 // applied yet. To "follow" an object is to try to render it, which may fail.
 //
 // Each delivered manifest is added to `context.manifests`, where later objects find it.
-import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
-import { groupKindOf, isKind } from '../../group-kind.js';
-import { describeObject } from '../../report.js';
-import type { Tree } from '../kustomize/tree.js';
-import { digestOf } from '../model/render-cache.js';
-import { argoApplication, argoApplicationSet } from '../argo/argo-application.js';
-import { fluxHelmRelease } from '../flux/flux-helm-release.js';
-import { fluxKustomization } from '../flux/flux-kustomization.js';
-import { fluxResourceSet } from '../flux/flux-resource-set.js';
+import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.ts';
+import { groupKindOf, isKind } from '../../group-kind.ts';
+import { describeObject } from '../../report.ts';
+import type { Tree } from '../kustomize/tree.ts';
+import { digestOf } from '../model/render-cache.ts';
+import { argoApplication, argoApplicationSet } from '../argo/argo-application.ts';
+import { fluxHelmRelease } from '../flux/flux-helm-release.ts';
+import { fluxKustomization } from '../flux/flux-kustomization.ts';
+import { fluxResourceSet } from '../flux/flux-resource-set.ts';
 import {
   ancestryOf,
   maxParallelDeliveries,
@@ -24,11 +24,11 @@ import {
   type DeliveryContext,
   type FluxRelease,
   type GitOpsKind,
-} from '../model/delivery.js';
-import { findFluxInstallation } from '../flux/flux-installation.js';
-import { NotRendered } from '../model/not-rendered.js';
-import { dependenciesOf, targetOf } from '../flux/flux-references.js';
-import type { RenderedManifest } from '../model/rendering.js';
+} from '../model/delivery.ts';
+import { findFluxInstallation } from '../flux/flux-installation.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import { dependenciesOf, targetOf } from '../flux/flux-references.ts';
+import type { RenderedManifest } from '../model/rendering.ts';
 
 const maxNesting = 16;
 const maxDeliveries = 5000;

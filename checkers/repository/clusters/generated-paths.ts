@@ -1,8 +1,8 @@
 // Narrows the templated `path` of an ApplicationSet to what its generators can put there.
 // https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators/
 import { posix } from 'node:path';
-import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
-import { selectFields, type SourceField } from '../files/source-files.js';
+import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.ts';
+import { selectFields, type SourceField } from '../files/source-files.ts';
 
 /** Captures the `path.path` of `{{ .path.path }}`. */
 const firstParameter = /\{\{\s*\.?([\w.]+)\s*\}\}/;

@@ -3,13 +3,13 @@
 // what a run on a few files can leave out.
 import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
-import { append } from '../../../runtime/collections/collections.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { listGitOpsTypes } from '../model/project-format.js';
-import { findBootstrap, type Bootstrap } from './bootstrap.js';
-import { listGeneratedPaths } from './generated-paths.js';
-import { portablePath, resolveInside } from '../files/root.js';
-import { parseFields, readText } from '../files/source-files.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { listGitOpsTypes } from '../model/project-format.ts';
+import { findBootstrap, type Bootstrap } from './bootstrap.ts';
+import { listGeneratedPaths } from './generated-paths.ts';
+import { portablePath, resolveInside } from '../files/root.ts';
+import { parseFields, readText } from '../files/source-files.ts';
 
 /** The same buffer serves all files, because most of them are read only for this search. */
 const buffer = Buffer.allocUnsafeSlow(1 << 16);

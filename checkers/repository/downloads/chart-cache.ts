@@ -11,11 +11,11 @@ import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'n
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import compareLoose from 'semver/functions/compare-loose.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { isRecord } from '../../../runtime/options/fields.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { chartUrlOf, isInRange } from '../helm/remote-chart.js';
-import type { RemoteChart } from '../model/chart.js';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { isRecord } from '../../../runtime/options/fields.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { chartUrlOf, isInRange } from '../helm/remote-chart.ts';
+import type { RemoteChart } from '../model/chart.ts';
 
 const lockPollMs = 100;
 const lockRefreshMs = 1000;

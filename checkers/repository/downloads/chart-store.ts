@@ -2,22 +2,22 @@
 // it. The old and the new version of a project share one store, so a range gives both the same chart.
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { isRecord } from '../../../runtime/options/fields.js';
-import { userCacheDir } from '../../../runtime/files/user-cache-dir.js';
-import { readChartMetadata, unpackChart, UnsafeArchive } from '../helm/chart-files.js';
-import type { ChartProvider, PulledChart, RemoteChart } from '../model/chart.js';
-import type { DownloadSettings } from './download-options.js';
-import { ChartCache } from './chart-cache.js';
-import { ChartNotFound, HelmPuller, PullFailure } from './helm-puller.js';
-import { findPermission } from './permission.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { isRecord } from '../../../runtime/options/fields.ts';
+import { userCacheDir } from '../../../runtime/files/user-cache-dir.ts';
+import { readChartMetadata, unpackChart, UnsafeArchive } from '../helm/chart-files.ts';
+import type { ChartProvider, PulledChart, RemoteChart } from '../model/chart.ts';
+import type { DownloadSettings } from './download-options.ts';
+import { ChartCache } from './chart-cache.ts';
+import { ChartNotFound, HelmPuller, PullFailure } from './helm-puller.ts';
+import { findPermission } from './permission.ts';
 import {
   ChartNotPulled,
   ChartUnavailable,
   chartUrlOf,
   describeChart,
-} from '../helm/remote-chart.js';
+} from '../helm/remote-chart.ts';
 
 export class ChartStore implements ChartProvider {
   readonly #settings: DownloadSettings;

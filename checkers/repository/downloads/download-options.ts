@@ -1,16 +1,16 @@
 // The options that let `try` and `validate` read beyond the repository. A pull request can change the
 // settings file, so none of them is a setting.
 import { existsSync, statSync } from 'node:fs';
-import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { nonEmpty } from '../../../cluster/flags/parser/value-parsers.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { nonEmpty } from '../../../cluster/flags/parser/value-parsers.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
 import {
   aString,
   oneOfTypes,
   stringOrStrings,
-} from '../../../runtime/options/option-validation.js';
-import { separateValues, type OptionNamer, type OptionTable } from '../../option-table.js';
-import { parseUrlPrefix, type UrlPrefix } from './url-prefix.js';
+} from '../../../runtime/options/option-validation.ts';
+import { separateValues, type OptionNamer, type OptionTable } from '../../option-table.ts';
+import { parseUrlPrefix, type UrlPrefix } from './url-prefix.ts';
 
 export interface DownloadSettings {
   readonly download?: boolean | undefined;

@@ -2,18 +2,18 @@
 // `helm repo add`. Helm gets a temporary cache, so none of the user's files changes.
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { shorten } from '../../../runtime/text/shorten.js';
-import { Command } from '../../command.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { RemoteChart } from '../model/chart.js';
-import type { DownloadSettings } from './download-options.js';
-import { parseUrlPrefix } from './url-prefix.js';
-import { chartUrlOf, isInRange, repositoryUrlOf } from '../helm/remote-chart.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { shorten } from '../../../runtime/text/shorten.ts';
+import { Command } from '../../command.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import type { RemoteChart } from '../model/chart.ts';
+import type { DownloadSettings } from './download-options.ts';
+import { parseUrlPrefix } from './url-prefix.ts';
+import { chartUrlOf, isInRange, repositoryUrlOf } from '../helm/remote-chart.ts';
 import compareLoose from 'semver/functions/compare-loose.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
 
 const maxErrorLength = 500;
 

@@ -1,10 +1,10 @@
 // Decides whether --download or --download-from allows a chart to be pulled.
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { RemoteChart } from '../model/chart.js';
-import type { DownloadSettings } from './download-options.js';
-import { covers, parseUrlPrefix, type UrlPrefix } from './url-prefix.js';
-import { ChartUnavailable, chartUrlOf, repositoryUrlOf } from '../helm/remote-chart.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import type { RemoteChart } from '../model/chart.ts';
+import type { DownloadSettings } from './download-options.ts';
+import { covers, parseUrlPrefix, type UrlPrefix } from './url-prefix.ts';
+import { ChartUnavailable, chartUrlOf, repositoryUrlOf } from '../helm/remote-chart.ts';
 
 export type Permission =
   | { readonly type: 'allowed'; readonly usesPlainHttp: boolean }

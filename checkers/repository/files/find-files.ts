@@ -3,12 +3,12 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
-import { describeFailure } from '../../../client/describe-failure.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import { kustomizationNames } from '../kustomize/fields.js';
-import { expandPathPattern } from './path-pattern.js';
-import { findRepositoryRoot, isInside, portablePath, resolveInside, resolveLinks } from './root.js';
-import { workingDirectory } from './working-directory.js';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import { kustomizationNames } from '../kustomize/fields.ts';
+import { expandPathPattern } from './path-pattern.ts';
+import { findRepositoryRoot, isInside, portablePath, resolveInside, resolveLinks } from './root.ts';
+import { workingDirectory } from './working-directory.ts';
 
 export interface FoundFiles {
   readonly files: string[];
@@ -142,7 +142,7 @@ async function searchDirectory(
   found.roots.push(realpathSync(directory));
   search(directory, inheritedFilters(directory), context);
   if (!context.hasIgnored || !context.mayRunGit) return;
-  const { listTrackedIgnoredFiles } = await import('../programs/git.js');
+  const { listTrackedIgnoredFiles } = await import('../programs/git.ts');
   const known = new Set(found.files);
   for (const name of await listTrackedIgnoredFiles(directory)) {
     const path = join(directory, name);

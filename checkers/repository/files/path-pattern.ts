@@ -1,8 +1,8 @@
 // A glob or a template may start with a directory whose own name looks like a pattern, such as
 // `{{cookiecutter.name}}`. The part of a path that exists is therefore taken literally.
 import { existsSync } from 'node:fs';
-import { expandGlob } from '../../../runtime/files/glob.js';
-import { withParents } from './root.js';
+import { expandGlob } from '../../../runtime/files/glob.ts';
+import { withParents } from './root.ts';
 
 /** The two parts add up to the text, and either may be empty. */
 export function splitPathPattern(text: string): { literal: string; pattern: string } {

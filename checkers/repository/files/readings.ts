@@ -1,6 +1,6 @@
 // Tells --base which files a case has used, so that it can report the changed ones that none has.
 import { resolve } from 'node:path';
-import { resolveLinks } from './root.js';
+import { resolveLinks } from './root.ts';
 
 /** A use of a file or a directory, from which --base learns whether its change has been checked. */
 export interface Reading {

@@ -1,7 +1,7 @@
 // Finds the bounds of the user's repository, without running git.
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
 
 /** Returns the nearest directory at or above `path` that has `.git`, which may also be a file. */
 export function findRepositoryRoot(path: string): string | undefined {

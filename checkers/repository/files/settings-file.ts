@@ -4,24 +4,24 @@
 // or an output file, and each of its paths must stay within the repository.
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   decodeText,
   ManifestError,
   readDocumentsWithText,
   type DocumentWithText,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { findFieldLine, type FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
-import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.js';
-import { describeFailure } from '../../../client/describe-failure.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { UsageError, withUsageError } from '../../../runtime/options/flag-parser.js';
-import { printable } from '../../../runtime/text/sanitize.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import { findRepositoryRoot, isInside, leadsOut } from './root.js';
-import { pathNameOf } from './working-directory.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { findFieldLine, type FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.ts';
+import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.ts';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { UsageError, withUsageError } from '../../../runtime/options/flag-parser.ts';
+import { printable } from '../../../runtime/text/sanitize.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import { findRepositoryRoot, isInside, leadsOut } from './root.ts';
+import { pathNameOf } from './working-directory.ts';
 
 export const settingsFileName = '.frontdesk.yaml';
 

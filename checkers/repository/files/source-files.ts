@@ -6,22 +6,22 @@ import {
   parseDocument,
   type DocumentText,
   type ParsedDocument,
-} from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
-import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
-import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import { foldKey } from '../kustomize/fields.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { decodeText } from '../../../apiserver/apimachinery/text-encoding.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { maxDocumentLength } from '../../../client/diagnostics/check-file.ts';
+import { DocumentCache } from '../../../client/diagnostics/document-cache.ts';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import { foldKey } from '../kustomize/fields.ts';
 
 /** A value, and its place in a file. */
 export interface SourceField {

@@ -8,23 +8,23 @@ import {
   getString,
   getStringMap,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { groupKindOf, isKind } from '../../group-kind.js';
-import { readText } from '../files/source-files.js';
-import type { RenderedManifest, Rendering } from '../model/rendering.js';
-import { bootstrapFileName, formatOf } from '../model/project-format.js';
-import { locationOf } from '../helm/project-inputs.js';
-import { isInside } from '../files/root.js';
-import type { RenderContext } from '../model/delivery.js';
-import { withoutEncryption } from '../model/encryption.js';
-import { NotRendered } from '../model/not-rendered.js';
-import type { SourceResolver } from '../model/source-resolver.js';
-import { listLocalFiles } from '../overlay/build-inputs.js';
-import { fluxKustomization, renderDirectory } from './flux-kustomization.js';
-import { substituteVariables } from './flux-variables.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { groupKindOf, isKind } from '../../group-kind.ts';
+import { readText } from '../files/source-files.ts';
+import type { RenderedManifest, Rendering } from '../model/rendering.ts';
+import { bootstrapFileName, formatOf } from '../model/project-format.ts';
+import { locationOf } from '../helm/project-inputs.ts';
+import { isInside } from '../files/root.ts';
+import type { RenderContext } from '../model/delivery.ts';
+import { withoutEncryption } from '../model/encryption.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import type { SourceResolver } from '../model/source-resolver.ts';
+import { listLocalFiles } from '../overlay/build-inputs.ts';
+import { fluxKustomization, renderDirectory } from './flux-kustomization.ts';
+import { substituteVariables } from './flux-variables.ts';
 
 /** Returns the path that a Kustomization or a FluxInstance reconciles. */
 function syncedPathOf(object: KubeObject): string | undefined {

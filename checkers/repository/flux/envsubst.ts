@@ -1,7 +1,7 @@
 // Expands the expressions of Flux's variable substitution, such as `${name:=default}`. They look
 // like those of bash, but differ in details, so a test compares each form with `flux envsubst`.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#post-build-variable-substitution
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
 
 /** The message is the one that Flux gives. */
 export class ExpressionError extends Error {

@@ -3,10 +3,10 @@
 // https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { isInside, leadsOut, portablePath, resolveInside } from '../files/root.js';
-import { readText } from '../files/source-files.js';
-import { NotRendered } from '../model/not-rendered.js';
-import type { SourceResolver } from '../model/source-resolver.js';
+import { isInside, leadsOut, portablePath, resolveInside } from '../files/root.ts';
+import { readText } from '../files/source-files.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import type { SourceResolver } from '../model/source-resolver.ts';
 import ignore from 'ignore';
 
 /** One line, such as `*.bak` or `!/apps/`. */

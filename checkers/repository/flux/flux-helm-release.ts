@@ -14,13 +14,13 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { locatePinnedChart } from '../helm/locate-pinned-chart.js';
-import { helmReleaseFields } from '../model/delivery-fields.js';
-import { digestOf } from '../model/render-cache.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { locatePinnedChart } from '../helm/locate-pinned-chart.ts';
+import { helmReleaseFields } from '../model/delivery-fields.ts';
+import { digestOf } from '../model/render-cache.ts';
 import {
   passivePolicy,
   type DeliveryContent,
@@ -29,19 +29,19 @@ import {
   type GitOpsKind,
   type HelmAction,
   type SyncPolicy,
-} from '../model/delivery.js';
-import { listHiddenFields } from '../model/encryption.js';
-import { NotRendered, Pinned } from '../model/not-rendered.js';
-import type { SourceResolver, Location } from '../model/source-resolver.js';
-import { prepareRelease, type BuildMetadata, type ChartRequest } from '../helm/prepare-release.js';
-import { requireKustomize } from '../overlay/render-overlay.js';
-import { findFluxChart } from './flux-remote-chart.js';
-import { dependenciesOf, targetOf } from './flux-references.js';
-import { describeSource, findLocalSource, locateInSource, withinSource } from './flux-sources.js';
-import { locateRemoteChart } from '../helm/locate-remote-chart.js';
-import { describeExclusion, isExcluded } from './flux-exclusions.js';
-import { requireActive } from './flux-kustomization.js';
-import { InvalidValues, readValues } from './flux-values.js';
+} from '../model/delivery.ts';
+import { listHiddenFields } from '../model/encryption.ts';
+import { NotRendered, Pinned } from '../model/not-rendered.ts';
+import type { SourceResolver, Location } from '../model/source-resolver.ts';
+import { prepareRelease, type BuildMetadata, type ChartRequest } from '../helm/prepare-release.ts';
+import { requireKustomize } from '../overlay/render-overlay.ts';
+import { findFluxChart } from './flux-remote-chart.ts';
+import { dependenciesOf, targetOf } from './flux-references.ts';
+import { describeSource, findLocalSource, locateInSource, withinSource } from './flux-sources.ts';
+import { locateRemoteChart } from '../helm/locate-remote-chart.ts';
+import { describeExclusion, isExcluded } from './flux-exclusions.ts';
+import { requireActive } from './flux-kustomization.ts';
+import { InvalidValues, readValues } from './flux-values.ts';
 
 const maxReleaseNameLength = 53;
 const hashLength = 12;

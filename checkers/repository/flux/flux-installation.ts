@@ -4,10 +4,10 @@ import {
   getObjects,
   getString,
   getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isInRange } from '../helm/remote-chart.js';
-import type { FluxInstallation } from '../model/delivery.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { isInRange } from '../helm/remote-chart.ts';
+import type { FluxInstallation } from '../model/delivery.ts';
 
 /** The newest release whose behavior is known, to which a range such as `2.x` resolves. */
 const newestMinor = 9;

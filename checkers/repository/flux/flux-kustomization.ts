@@ -12,21 +12,21 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { listEntries } from '../files/find-files.js';
-import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
-import { readYamlOrEmpty } from '../helm/chart-dependencies.js';
-import { fluxKustomizationFields } from '../model/delivery-fields.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { listEntries } from '../files/find-files.ts';
+import { findKustomization, findKustomizationFile } from '../kustomize/program.ts';
+import { readYamlOrEmpty } from '../helm/chart-dependencies.ts';
+import { fluxKustomizationFields } from '../model/delivery-fields.ts';
 import {
   toSource,
   type RenderedManifest,
   type RenderError,
   type Rendering,
-} from '../model/rendering.js';
-import { portablePath } from '../files/root.js';
+} from '../model/rendering.ts';
+import { portablePath } from '../files/root.ts';
 import {
   withCommonMetadata,
   type ApplyOptions,
@@ -35,21 +35,21 @@ import {
   type GitOpsKind,
   type SyncPolicy,
   type RenderContext,
-} from '../model/delivery.js';
-import { withoutEncryption } from '../model/encryption.js';
-import { NotRendered, Suspended } from '../model/not-rendered.js';
-import type { SourceResolver } from '../model/source-resolver.js';
-import { readOverlay, type Overlay, type OverlayTree } from '../overlay/overlay.js';
-import { hasManifests, renderOverlay } from '../overlay/render-overlay.js';
-import { dependenciesOf, targetOf } from './flux-references.js';
-import { describeSource, locateInSource, withinSource } from './flux-sources.js';
+} from '../model/delivery.ts';
+import { withoutEncryption } from '../model/encryption.ts';
+import { NotRendered, Suspended } from '../model/not-rendered.ts';
+import type { SourceResolver } from '../model/source-resolver.ts';
+import { readOverlay, type Overlay, type OverlayTree } from '../overlay/overlay.ts';
+import { hasManifests, renderOverlay } from '../overlay/render-overlay.ts';
+import { dependenciesOf, targetOf } from './flux-references.ts';
+import { describeSource, locateInSource, withinSource } from './flux-sources.ts';
 import {
   describeExclusion,
   isBehindLink,
   isExcluded,
   isExcludedByDefault,
-} from './flux-exclusions.js';
-import { readVariables, substituteVariables } from './flux-variables.js';
+} from './flux-exclusions.ts';
+import { readVariables, substituteVariables } from './flux-variables.ts';
 
 /**
  * Each cluster and each retry asks again for a directory that was not built. A resolver does not

@@ -5,12 +5,12 @@ import {
   getObjects,
   getString,
   getStringMap,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { correctTypo } from '../../suggest-name.js';
-import type { DeliveryContext } from '../model/delivery.js';
-import { NotRendered } from '../model/not-rendered.js';
-import type { Target } from '../model/rendering.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { correctTypo } from '../../suggest-name.ts';
+import type { DeliveryContext } from '../model/delivery.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import type { Target } from '../model/rendering.ts';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
 export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {

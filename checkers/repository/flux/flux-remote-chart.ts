@@ -5,15 +5,15 @@ import {
   getObject,
   getString,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { getText } from '../helm/chart-dependencies.js';
-import { parseTag, parseVersion, splitOciUrl } from '../helm/remote-chart.js';
-import type { ChartVersion, RemoteChart } from '../model/chart.js';
-import type { DeliveryContext } from '../model/delivery.js';
-import { NotPublished, NotRendered } from '../model/not-rendered.js';
-import { targetOf } from './flux-references.js';
-import { findLocalSource } from './flux-sources.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { getText } from '../helm/chart-dependencies.ts';
+import { parseTag, parseVersion, splitOciUrl } from '../helm/remote-chart.ts';
+import type { ChartVersion, RemoteChart } from '../model/chart.ts';
+import type { DeliveryContext } from '../model/delivery.ts';
+import { NotPublished, NotRendered } from '../model/not-rendered.ts';
+import { targetOf } from './flux-references.ts';
+import { findLocalSource } from './flux-sources.ts';
 
 /** https://fluxcd.io/flux/components/source/ocirepositories/#reference gives the precedence. */
 function versionOfOciRepository(ref: JsonObject | undefined): ChartVersion {

@@ -1,10 +1,10 @@
 // The Flux Operator's ResourceSet generates objects from templates, which are not evaluated.
 // https://fluxcd.control-plane.io/operator/resourceset/
-import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { passivePolicy, type DeliveryContext, type GitOpsKind } from '../model/delivery.js';
-import { NotRendered } from '../model/not-rendered.js';
+import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { passivePolicy, type DeliveryContext, type GitOpsKind } from '../model/delivery.ts';
+import { NotRendered } from '../model/not-rendered.ts';
 
 /** A provider may be selected by its labels, in which case all of the namespace count. */
 function describeProviders(set: KubeObject, { manifests }: DeliveryContext): string {

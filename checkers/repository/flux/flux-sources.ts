@@ -7,28 +7,28 @@ import {
   getObjects,
   getString,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import { groupKindOf } from '../../group-kind.js';
-import { portablePath } from '../files/root.js';
-import { isSameUrl, ownerAndName } from '../model/checkout.js';
-import type { DeliveryContext } from '../model/delivery.js';
-import type { KnownManifests } from '../model/known-manifests.js';
-import { MissingSource, NotRendered, Pinned, RemoteSource } from '../model/not-rendered.js';
-import type { Target } from '../model/rendering.js';
-import type { GitSource, Location, SourceResolver } from '../model/source-resolver.js';
-import { digestOfFiles } from '../overlay/build-inputs.js';
-import { targetOf } from './flux-references.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import { portablePath } from '../files/root.ts';
+import { isSameUrl, ownerAndName } from '../model/checkout.ts';
+import type { DeliveryContext } from '../model/delivery.ts';
+import type { KnownManifests } from '../model/known-manifests.ts';
+import { MissingSource, NotRendered, Pinned, RemoteSource } from '../model/not-rendered.ts';
+import type { Target } from '../model/rendering.ts';
+import type { GitSource, Location, SourceResolver } from '../model/source-resolver.ts';
+import { digestOfFiles } from '../overlay/build-inputs.ts';
+import { targetOf } from './flux-references.ts';
 import {
   expandArtifacts,
   findArtifactFor,
   findCommonRoot,
   type GeneratedArtifact,
-} from './generated-artifacts.js';
+} from './generated-artifacts.ts';
 
 export const isFluxSource = (object: KubeObject): boolean =>
   groupKindOf(object).group === 'source.toolkit.fluxcd.io';

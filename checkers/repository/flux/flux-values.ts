@@ -6,22 +6,22 @@ import {
   getObject,
   getObjects,
   getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { ownValue } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { parseScalar, parseValuePath, unescapeValue, withValueAt } from '../helm/set-values.js';
-import type { DeliveryContext } from '../model/delivery.js';
-import { isEncrypted } from '../model/encryption.js';
-import { hiddenValueFor } from '../model/hidden-values.js';
-import { readData } from './flux-references.js';
-import { NotRendered } from '../model/not-rendered.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { parseScalar, parseValuePath, unescapeValue, withValueAt } from '../helm/set-values.ts';
+import type { DeliveryContext } from '../model/delivery.ts';
+import { isEncrypted } from '../model/encryption.ts';
+import { hiddenValueFor } from '../model/hidden-values.ts';
+import { readData } from './flux-references.ts';
+import { NotRendered } from '../model/not-rendered.ts';
 
 /** Flux cannot read the values. The message quotes none of them. */
 export class InvalidValues extends Error {}

@@ -10,27 +10,27 @@ import {
   getObjects,
   getString,
   getStringMap,
-} from '../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { correctTypo, suggest } from '../../suggest-name.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { correctTypo, suggest } from '../../suggest-name.ts';
 import type {
   DeliveryContent,
   DeliveryContext,
   UsedVariables,
   VariableUse,
-} from '../model/delivery.js';
-import { isEncrypted } from '../model/encryption.js';
-import { hiddenValueFor } from '../model/hidden-values.js';
-import type { LikelyMistake } from '../model/not-rendered.js';
-import { toSource, type RenderedManifest, type Target } from '../model/rendering.js';
-import { describeMissingData, readData, targetOf } from './flux-references.js';
-import { envsubst, ExpansionLimitError, ExpressionError } from './envsubst.js';
+} from '../model/delivery.ts';
+import { isEncrypted } from '../model/encryption.ts';
+import { hiddenValueFor } from '../model/hidden-values.ts';
+import type { LikelyMistake } from '../model/not-rendered.ts';
+import { toSource, type RenderedManifest, type Target } from '../model/rendering.ts';
+import { describeMissingData, readData, targetOf } from './flux-references.ts';
+import { envsubst, ExpansionLimitError, ExpressionError } from './envsubst.ts';
 
 interface Variables {
   readonly values: ReadonlyMap<string, string>;

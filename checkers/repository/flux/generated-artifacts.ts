@@ -2,12 +2,12 @@
 // https://fluxcd.io/flux/components/source/artifactgenerators/
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { NotRendered } from '../model/not-rendered.js';
-import type { Target } from '../model/rendering.js';
+import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { escapeRegExp } from '../../../runtime/text/escape-regexp.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import type { Target } from '../model/rendering.ts';
 
 export interface GeneratedArtifact {
   readonly generator: KubeObject;

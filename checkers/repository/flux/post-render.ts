@@ -3,15 +3,15 @@
 // https://fluxcd.io/flux/components/helm/helmreleases/#post-renderers
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import type { TemplateOutput } from '../helm/helm-output.js';
-import { renderKustomization } from '../kustomize/program.js';
-import { withCommonMetadata, type FluxRelease, type RenderContext } from '../model/delivery.js';
-import type { RenderedManifest, Rendering } from '../model/rendering.js';
+import { isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import type { TemplateOutput } from '../helm/helm-output.ts';
+import { renderKustomization } from '../kustomize/program.ts';
+import { withCommonMetadata, type FluxRelease, type RenderContext } from '../model/delivery.ts';
+import type { RenderedManifest, Rendering } from '../model/rendering.ts';
 
 export async function postRender(
   { manifests, directoryCrds }: Pick<TemplateOutput, 'manifests' | 'directoryCrds'>,

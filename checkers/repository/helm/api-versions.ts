@@ -1,8 +1,8 @@
 // The values of --api-versions, which are also the entries of Helm's `.Capabilities.APIVersions`:
 // https://helm.sh/docs/chart_template_guide/builtin_objects/
-import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { listBuiltInKinds } from '../../../apiserver/kinds/built-in-resources.js';
+import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { listBuiltInKinds } from '../../../apiserver/kinds/built-in-resources.ts';
 
 export interface Api {
   /** Empty for the core group. */

@@ -2,11 +2,11 @@
 // not report these checks, so they are read from the text of the chart and of its subcharts.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { append } from '../../../runtime/collections/collections.js';
-import type { AskedApis } from '../model/chart.js';
-import { readText } from '../files/source-files.js';
-import { formatApi, isCustomApi, matchApi, type Api } from './api-versions.js';
-import { listChartFiles } from './chart-files.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import type { AskedApis } from '../model/chart.ts';
+import { readText } from '../files/source-files.ts';
+import { formatApi, isCustomApi, matchApi, type Api } from './api-versions.ts';
+import { listChartFiles } from './chart-files.ts';
 
 const yamlCommentLine = /^\s*#.*/gm;
 const templateComment = /\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g;

@@ -2,13 +2,13 @@
 // A chart with apiVersion v1 has requirements.yaml and requirements.lock instead.
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isArchive } from '../model/project-format.js';
-import { readObjects, readText } from '../files/source-files.js';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { isArchive } from '../model/project-format.ts';
+import { readObjects, readText } from '../files/source-files.ts';
 
 /** A missing or invalid file counts as empty, because the run of the project reports it later. */
 export function readYamlOrEmpty(file: string): JsonObject {

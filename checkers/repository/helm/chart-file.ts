@@ -1,6 +1,6 @@
 // Tells from its name and its text what a file of a chart is used for.
 import { basename } from 'node:path';
-import { portablePath } from '../files/root.js';
+import { portablePath } from '../files/root.ts';
 
 export interface ChartFile {
   readonly path: string;

@@ -7,22 +7,22 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import ignore from 'ignore';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { Command } from '../../command.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { Command } from '../../command.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
 import {
   InputTooLargeError,
   readInputFile,
   readInputStream,
-} from '../../../runtime/files/read-input.js';
-import { isInside, portablePath } from '../files/root.js';
-import { readText } from '../files/source-files.js';
-import type { ChartValues } from '../model/chart.js';
-import type { ReleaseWorkspace } from '../model/delivery.js';
-import { isArchive, isFile } from '../model/project-format.js';
-import type { ValuesFile } from '../model/rendering.js';
-import { getText, listSubcharts } from './chart-dependencies.js';
+} from '../../../runtime/files/read-input.ts';
+import { isInside, portablePath } from '../files/root.ts';
+import { readText } from '../files/source-files.ts';
+import type { ChartValues } from '../model/chart.ts';
+import type { ReleaseWorkspace } from '../model/delivery.ts';
+import { isArchive, isFile } from '../model/project-format.ts';
+import type { ValuesFile } from '../model/rendering.ts';
+import { getText, listSubcharts } from './chart-dependencies.ts';
 
 /** Helm has the same limit. */
 const maxUnpackedBytes = 100 * 2 ** 20;

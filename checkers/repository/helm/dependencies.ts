@@ -4,9 +4,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { ChartProvider, CompleteChart, OutdatedDependency } from '../model/chart.js';
-import { isArchive } from '../model/project-format.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { ChartProvider, CompleteChart, OutdatedDependency } from '../model/chart.ts';
+import { isArchive } from '../model/project-format.ts';
 import {
   dependenciesOf,
   findLockedVersion,
@@ -17,10 +17,10 @@ import {
   readYamlOrEmpty,
   type ChartDependency,
   type Subchart,
-} from './chart-dependencies.js';
-import { isInside } from '../files/root.js';
-import { copyChart, readHelmIgnore } from './chart-files.js';
-import { ChartUnavailable, isInRange, parseVersion } from './remote-chart.js';
+} from './chart-dependencies.ts';
+import { isInside } from '../files/root.ts';
+import { copyChart, readHelmIgnore } from './chart-files.ts';
+import { ChartUnavailable, isInRange, parseVersion } from './remote-chart.ts';
 
 export interface DependencyContext {
   readonly charts: ChartProvider;

@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { apiVersionOf, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import type { Capabilities } from '../model/chart.js';
-import { NotRendered } from '../model/not-rendered.js';
-import { matchApi, type Api } from './api-versions.js';
+import { apiVersionOf, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import type { Capabilities } from '../model/chart.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import { matchApi, type Api } from './api-versions.ts';
 
 export const noLoopback = 'Helm cannot connect to 127.0.0.1, where it gets the served APIs';
 

@@ -1,15 +1,15 @@
 // Reads the `helmCharts` of a kustomization.
 // https://kubectl.docs.kubernetes.io/references/kustomize/builtins/#_helmchartinflationgenerator_
 import { resolve } from 'node:path';
-import { getString, getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getString, getStrings } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { foldKey } from '../kustomize/fields.js';
-import { typeOf } from '../kustomize/kustomization.js';
-import { getText } from './chart-dependencies.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { foldKey } from '../kustomize/fields.ts';
+import { typeOf } from '../kustomize/kustomization.ts';
+import { getText } from './chart-dependencies.ts';
 
 /** The type of each field of an entry, as in kustomize's `types.HelmChart`. */
 const fieldTypes: Readonly<Record<string, string>> = {

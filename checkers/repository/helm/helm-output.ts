@@ -1,17 +1,17 @@
 // Reads what Helm prints: the objects of `helm template` with their files, and its errors.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   describeSource,
   ManifestError,
   readDocumentsWithText,
   toManifests,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { isCrd } from '../../../client/apply/apply-order.js';
-import { Locator } from '../../../client/diagnostics/locator.js';
-import { toSource, type RenderedManifest, type RenderError } from '../model/rendering.js';
-import { parseFields, type SourceField } from '../files/source-files.js';
-import { portableNameOf } from '../files/working-directory.js';
-import { isTemplateFile, type TemplateFiles } from './template-files.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { isCrd } from '../../../client/apply/apply-order.ts';
+import { Locator } from '../../../client/diagnostics/locator.ts';
+import { toSource, type RenderedManifest, type RenderError } from '../model/rendering.ts';
+import { parseFields, type SourceField } from '../files/source-files.ts';
+import { portableNameOf } from '../files/working-directory.ts';
+import { isTemplateFile, type TemplateFiles } from './template-files.ts';
 
 export interface TemplateOutput {
   /** The chart's objects, including its hooks. */

@@ -2,18 +2,18 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { join, resolve } from 'node:path';
-import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { findProgram } from '../../../runtime/process/programs.js';
-import type { CommandEnd } from '../../command.js';
-import type { RenderContext } from '../model/delivery.js';
-import { LacksProgram, NotRendered } from '../model/not-rendered.js';
-import { RepositoryReader } from '../model/reader.js';
-import type { HelmResult, HelmRun } from '../model/rendering.js';
-import { runRenderer } from '../programs/run-renderer.js';
-import { portableNameOf } from '../files/working-directory.js';
-import { noLoopback, startDiscoveryServer } from './discovery-server.js';
-import { errorOf, listUnknownHooks } from './helm-output.js';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { findProgram } from '../../../runtime/process/programs.ts';
+import type { CommandEnd } from '../../command.ts';
+import type { RenderContext } from '../model/delivery.ts';
+import { LacksProgram, NotRendered } from '../model/not-rendered.ts';
+import { RepositoryReader } from '../model/reader.ts';
+import type { HelmResult, HelmRun } from '../model/rendering.ts';
+import { runRenderer } from '../programs/run-renderer.ts';
+import { portableNameOf } from '../files/working-directory.ts';
+import { noLoopback, startDiscoveryServer } from './discovery-server.ts';
+import { errorOf, listUnknownHooks } from './helm-output.ts';
 
 export interface HelmContext extends Pick<RenderContext, 'directory' | 'signal'> {
   /** The default has no cluster and no plugins. */

@@ -2,15 +2,15 @@
 // the templates that will get them. The user cannot edit the copy, so it counts as a pulled chart.
 import { mkdir, mkdtemp, realpath, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { isInside } from '../files/root.js';
-import type { PulledChart } from '../model/chart.js';
-import type { DeliveryContext } from '../model/delivery.js';
-import { Pinned } from '../model/not-rendered.js';
-import type { Location } from '../model/source-resolver.js';
-import { GitRepository, type TreeEntry } from '../programs/git.js';
-import { dependenciesOf, listSubcharts } from './chart-dependencies.js';
-import { provides } from './dependencies.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { isInside } from '../files/root.ts';
+import type { PulledChart } from '../model/chart.ts';
+import type { DeliveryContext } from '../model/delivery.ts';
+import { Pinned } from '../model/not-rendered.ts';
+import type { Location } from '../model/source-resolver.ts';
+import { GitRepository, type TreeEntry } from '../programs/git.ts';
+import { dependenciesOf, listSubcharts } from './chart-dependencies.ts';
+import { provides } from './dependencies.ts';
 
 /** Many releases share one chart. */
 const copiesByRun = new WeakMap<DeliveryContext['cache'], Map<string, Promise<string>>>();

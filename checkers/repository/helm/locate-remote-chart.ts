@@ -1,10 +1,10 @@
 // Resolves a chart of a Helm repository or an OCI registry to a local archive.
-import type { PulledChart, RemoteChart } from '../model/chart.js';
-import { MissingDependency } from './dependencies.js';
-import { ChartUnavailable } from './remote-chart.js';
-import type { ProjectContext } from '../model/delivery.js';
-import { LacksDependency, NotDownloaded, NotPublished } from '../model/not-rendered.js';
-import type { Location } from '../model/source-resolver.js';
+import type { PulledChart, RemoteChart } from '../model/chart.ts';
+import { MissingDependency } from './dependencies.ts';
+import { ChartUnavailable } from './remote-chart.ts';
+import type { ProjectContext } from '../model/delivery.ts';
+import { LacksDependency, NotDownloaded, NotPublished } from '../model/not-rendered.ts';
+import type { Location } from '../model/source-resolver.ts';
 
 /** Turns `ChartUnavailable` into the error that the readers of Flux and Argo CD objects throw. */
 export function rethrowAsNotRendered(error: unknown): never {

@@ -2,12 +2,12 @@
 // a copy of the chart whose schemas lack these references, and so still checks all other values.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { Command } from '../../command.js';
-import type { PreparedChart } from '../model/chart.js';
-import { isArchive, isFile } from '../model/project-format.js';
-import { getText, listSubcharts, readYamlOrEmpty } from './chart-dependencies.js';
-import { copyChart, unpackChart } from './chart-files.js';
-import { hasRemoteReference, readSchema, withoutRemoteReferences } from './schema-references.js';
+import { Command } from '../../command.ts';
+import type { PreparedChart } from '../model/chart.ts';
+import { isArchive, isFile } from '../model/project-format.ts';
+import { getText, listSubcharts, readYamlOrEmpty } from './chart-dependencies.ts';
+import { copyChart, unpackChart } from './chart-files.ts';
+import { hasRemoteReference, readSchema, withoutRemoteReferences } from './schema-references.ts';
 
 /**
  * Resolves to the chart itself, or to a copy below `directory` if one of its schemas has a URL.

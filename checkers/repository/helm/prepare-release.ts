@@ -4,32 +4,32 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import type { CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
-import { isArchive, isFile } from '../model/project-format.js';
-import { portableNameOf } from '../files/working-directory.js';
-import { RepositoryReader } from '../model/reader.js';
-import { addDependencies, unchanged, type DependencyContext } from './dependencies.js';
-import { findAskedApis } from './asked-apis.js';
-import { getText, readYamlOrEmpty } from './chart-dependencies.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import type { CompleteChart, PreparedChart, PulledChart } from '../model/chart.ts';
+import { isArchive, isFile } from '../model/project-format.ts';
+import { portableNameOf } from '../files/working-directory.ts';
+import { RepositoryReader } from '../model/reader.ts';
+import { addDependencies, unchanged, type DependencyContext } from './dependencies.ts';
+import { findAskedApis } from './asked-apis.ts';
+import { getText, readYamlOrEmpty } from './chart-dependencies.ts';
 import {
   inlineValuesPrefix,
   listChartFiles,
   readValuesCopies,
   unpackChart,
   unpackWithSubcharts,
-} from './chart-files.js';
-import { listInputs } from './project-inputs.js';
-import { isInside, portablePath } from '../files/root.js';
-import { requireHelm } from './helm-template.js';
-import { makeOfflineChart } from './offline-chart.js';
-import { describeFileReference } from './schema-references.js';
-import { digestOf } from '../model/render-cache.js';
-import type { DeliveryContext, ProjectContext, Release, RenderContext } from '../model/delivery.js';
-import { NotRendered } from '../model/not-rendered.js';
-import type { SourceResolver } from '../model/source-resolver.js';
-import { rethrowAsNotRendered } from './locate-remote-chart.js';
+} from './chart-files.ts';
+import { listInputs } from './project-inputs.ts';
+import { isInside, portablePath } from '../files/root.ts';
+import { requireHelm } from './helm-template.ts';
+import { makeOfflineChart } from './offline-chart.ts';
+import { describeFileReference } from './schema-references.ts';
+import { digestOf } from '../model/render-cache.ts';
+import type { DeliveryContext, ProjectContext, Release, RenderContext } from '../model/delivery.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import type { SourceResolver } from '../model/source-resolver.ts';
+import { rethrowAsNotRendered } from './locate-remote-chart.ts';
 
 /** `revision` is a commit or a digest, and `generation` that of Flux's HelmChart. */
 export type BuildMetadata = 'revision' | 'generation';

@@ -4,15 +4,15 @@
 // has changed, and what to copy from git for its old version.
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { readText } from '../files/source-files.js';
-import { mayBeDirectory } from '../kustomize/fields.js';
-import { emptyContent } from '../kustomize/kustomization-index.js';
-import { listPaths } from '../kustomize/kustomization.js';
-import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
-import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.js';
-import { chartPathOf, formatOf, listGitOpsTypes } from '../model/project-format.js';
-import { isInside } from '../files/root.js';
-import { listHelmCharts } from './helm-charts.js';
+import { readText } from '../files/source-files.ts';
+import { mayBeDirectory } from '../kustomize/fields.ts';
+import { emptyContent } from '../kustomize/kustomization-index.ts';
+import { listPaths } from '../kustomize/kustomization.ts';
+import { findKustomization, findKustomizationFile } from '../kustomize/program.ts';
+import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.ts';
+import { chartPathOf, formatOf, listGitOpsTypes } from '../model/project-format.ts';
+import { isInside } from '../files/root.ts';
+import { listHelmCharts } from './helm-charts.ts';
 
 /** Whether the paths are the same, or one contains the other. */
 export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);

@@ -1,7 +1,7 @@
 // Names a chart in a Helm repository or an OCI registry, and the version that a project asks for.
 import satisfies from 'semver/functions/satisfies.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import type { ChartVersion, RemoteChart } from '../model/chart.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import type { ChartVersion, RemoteChart } from '../model/chart.ts';
 
 /** The message completes "not rendered, because". */
 export class ChartUnavailable extends Error {

@@ -1,18 +1,18 @@
 // Renders a chart as its deployer would. Only this file chooses the arguments of `helm template`.
 import { basename, join } from 'node:path';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Capabilities, ChartValues, PreparedChart } from '../model/chart.js';
-import type { RenderContext } from '../model/delivery.js';
-import { digestOf } from '../model/render-cache.js';
-import type { HelmResult, HelmRun } from '../model/rendering.js';
-import { parseFields, readText, type SourceField } from '../files/source-files.js';
-import { hasChangedSince, listChartFiles } from './chart-files.js';
-import { deliberateFailure, parseTemplateOutput, type TemplateOutput } from './helm-output.js';
-import { runHelmTemplate, type HelmContext } from './helm-template.js';
-import { parseSetFlags } from './set-values.js';
-import { TemplateFiles } from './template-files.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { Capabilities, ChartValues, PreparedChart } from '../model/chart.ts';
+import type { RenderContext } from '../model/delivery.ts';
+import { digestOf } from '../model/render-cache.ts';
+import type { HelmResult, HelmRun } from '../model/rendering.ts';
+import { parseFields, readText, type SourceField } from '../files/source-files.ts';
+import { hasChangedSince, listChartFiles } from './chart-files.ts';
+import { deliberateFailure, parseTemplateOutput, type TemplateOutput } from './helm-output.ts';
+import { runHelmTemplate, type HelmContext } from './helm-template.ts';
+import { parseSetFlags } from './set-values.ts';
+import { TemplateFiles } from './template-files.ts';
 
 const deployers = {
   helm: { asksCluster: true, flags: [] },

@@ -2,10 +2,10 @@
 // file in an error. It resolves a relative one against the root of the file system.
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readText } from '../files/source-files.js';
-import { foldKey } from '../kustomize/fields.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { readText } from '../files/source-files.ts';
+import { foldKey } from '../kustomize/fields.ts';
 
 const referenceKeywords = ['$ref', '$dynamicref', '$recursiveref', '$schema'];
 /** These change the base against which a reference is resolved. */

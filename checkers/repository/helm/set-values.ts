@@ -1,7 +1,7 @@
 // Reads keys and values in the syntax of `helm --set`.
-import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
+import { ownValue } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.ts';
 
 export const unescapeValue = (text: string): string => text.replace(/\\(.)/gs, '$1');
 

@@ -2,15 +2,15 @@
 // That name has the names or aliases of the charts, which may differ from those of their directories.
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Position } from '../model/rendering.js';
-import { isArchive } from '../model/project-format.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { Position } from '../model/rendering.ts';
+import { isArchive } from '../model/project-format.ts';
 import {
   dependenciesOf,
   listSubcharts,
   positionOfDependency,
   type ChartDependency,
-} from './chart-dependencies.js';
+} from './chart-dependencies.ts';
 
 /** Captures the template and its optional line in a text such as `shop/templates/web.yaml:12`. */
 const templateAndLine = /([^\s("]+\/templates\/[^\s:)"]+)(?::(\d+))?/;

@@ -1,6 +1,6 @@
 // Chooses between kubectl and kustomize. An old kubectl rejects kustomizations that are valid today.
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { runRenderer } from '../programs/run-renderer.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { runRenderer } from '../programs/run-renderer.ts';
 
 export interface Program {
   /** Neither program runs plugins or Helm unless a flag enables them. */

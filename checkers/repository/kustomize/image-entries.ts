@@ -1,10 +1,10 @@
 // Finds the entries of `images` that have left no trace in a build. Kustomize does not report them.
 // https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/images/
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { closureOf } from '../../../runtime/collections/collections.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { findStrings } from '../files/source-files.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { closureOf } from '../../../runtime/collections/collections.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { findStrings } from '../files/source-files.ts';
 
 /** Returns the `example.com:5000/web` of `example.com:5000/web:2@sha256:…`. */
 export const imageNameOf = (reference: string): string =>

@@ -1,16 +1,16 @@
 // Knows all kustomizations of a repository, and which of them no other includes.
 import { realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { append, uniqueBy } from '../../../runtime/collections/collections.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { listEntries } from '../files/find-files.js';
-import { isInside, leadsOut, resolveInside, type Repository } from '../files/root.js';
-import { readText, SourceFiles, type SourceField } from '../files/source-files.js';
-import { findBase, toKustomization, type Kustomization } from './kustomization.js';
-import { hasKustomization } from './program.js';
-import { hasOnlyFields, readTree, type Tree } from './tree.js';
+import { parseDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { append, uniqueBy } from '../../../runtime/collections/collections.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { listEntries } from '../files/find-files.ts';
+import { isInside, leadsOut, resolveInside, type Repository } from '../files/root.ts';
+import { readText, SourceFiles, type SourceField } from '../files/source-files.ts';
+import { findBase, toKustomization, type Kustomization } from './kustomization.ts';
+import { hasKustomization } from './program.ts';
+import { hasOnlyFields, readTree, type Tree } from './tree.ts';
 
 export class KustomizationIndex {
   readonly repository: Repository;

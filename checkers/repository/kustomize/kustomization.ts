@@ -1,19 +1,19 @@
 // Reads one kustomization: its own mistakes, and where each of its paths leads.
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Problem } from '../../../client/diagnostics/problem.js';
-import { describeType, findMisspelled, quote } from '../../../client/diagnostics/wording.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isIgnoredByGit } from '../files/find-files.js';
-import { isInside, leadsOut, mayRead, type Repository } from '../files/root.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Problem } from '../../../client/diagnostics/problem.ts';
+import { describeType, findMisspelled, quote } from '../../../client/diagnostics/wording.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { isIgnoredByGit } from '../files/find-files.ts';
+import { isInside, leadsOut, mayRead, type Repository } from '../files/root.ts';
 import {
   fieldNameOf,
   membersOf,
   selectFields,
   selectString,
   type SourceField,
-} from '../files/source-files.js';
+} from '../files/source-files.ts';
 import {
   findKustomizationField,
   foldKey,
@@ -23,8 +23,8 @@ import {
   mayBeDirectory,
   remoteBase,
   type PathRole,
-} from './fields.js';
-import { findKustomizationFile } from './program.js';
+} from './fields.ts';
+import { findKustomizationFile } from './program.ts';
 
 /** A problem at a field of a kustomization, or of a file that it names. */
 export interface KustomizeProblem extends Omit<Problem, 'path'> {

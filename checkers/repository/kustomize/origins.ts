@@ -2,16 +2,16 @@
 // https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/buildmetadata/
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   readDocuments,
   type FilePosition,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { selectFields, type SourceFiles, type SourceField } from '../files/source-files.js';
-import type { Tree } from './tree.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { selectFields, type SourceFiles, type SourceField } from '../files/source-files.ts';
+import type { Tree } from './tree.ts';
 
 export const originAnnotation = 'config.kubernetes.io/origin';
 

@@ -2,18 +2,18 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   readManifests,
   type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
-import { inApplyOrder } from '../../../client/apply/apply-order.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { runRenderer, type RendererEnd } from '../programs/run-renderer.js';
-import { listPrograms, readVersion } from './choose-program.js';
-import { kustomizationNames } from './fields.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.ts';
+import { inApplyOrder } from '../../../client/apply/apply-order.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { runRenderer, type RendererEnd } from '../programs/run-renderer.ts';
+import { listPrograms, readVersion } from './choose-program.ts';
+import { kustomizationNames } from './fields.ts';
 
 /** Matches kustomize's deprecation warnings, and klog lines such as `W0102 10:00:00 …`. */
 const warningOrLogLine = /^(# Warning|[IWE]\d{4} )/;

@@ -1,14 +1,14 @@
 // Follows a kustomization to all that kustomize would read for it, without running kustomize.
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { maxDocumentLength } from '../../../client/diagnostics/check-file.js';
-import { quote } from '../../../client/diagnostics/wording.js';
-import { inflect } from '../../../runtime/text/pluralize.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import { isInside, type Repository } from '../files/root.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { maxDocumentLength } from '../../../client/diagnostics/check-file.ts';
+import { quote } from '../../../client/diagnostics/wording.ts';
+import { inflect } from '../../../runtime/text/pluralize.ts';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import { isInside, type Repository } from '../files/root.ts';
 import {
   fieldNameOf,
   membersOf,
@@ -18,16 +18,16 @@ import {
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../files/source-files.js';
-import { portableNameOf } from '../files/working-directory.js';
-import { builtInPluginPaths, findKustomizationField, mayBeDirectory } from './fields.js';
+} from '../files/source-files.ts';
+import { portableNameOf } from '../files/working-directory.ts';
+import { builtInPluginPaths, findKustomizationField, mayBeDirectory } from './fields.ts';
 import {
   findIntendedPath,
   listReferences,
   type KustomizeProblem,
   type Kustomization,
   type Reference,
-} from './kustomization.js';
+} from './kustomization.ts';
 
 /** Bases that each include the next one twice would otherwise take exponential time. */
 const maxLayers = 10_000;

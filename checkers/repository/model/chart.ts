@@ -1,5 +1,5 @@
 // The types of a chart on its way to Helm: pulled, completed with its dependencies, and prepared.
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
 
 export interface PulledChart {
   /** The archive in the cache. A chart that is copied from git has its directory here too. */

@@ -1,8 +1,8 @@
 // Decides from git's own files whether a URL is that of the user's repository. For example,
 // `https://github.com/acme/infra` matches a checkout with the remote `git@github.com:acme/infra.git`.
 import { basename, join, resolve } from 'node:path';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import { readText } from '../files/source-files.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import { readText } from '../files/source-files.ts';
 
 export interface SourceIdentity {
   /** Empty if it is not known. */

@@ -1,5 +1,5 @@
 // The fields of each kind of delivery. They stand in for its CRD, which most repositories lack.
-import { expandPaths, type FieldTable } from './spec-fields.js';
+import { expandPaths, type FieldTable } from './spec-fields.ts';
 
 export const fluxKustomizationFields: FieldTable = {
   honored: `commonMetadata.{annotations,labels} components decryption deletionPolicy

@@ -2,20 +2,20 @@
 // object with its `DeliveryContent`: the manifests or the Helm release that its controller would apply.
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
 import { availableParallelism } from 'node:os';
-import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import type { ObjectName } from '../../report.js';
-import type { SourceField } from '../files/source-files.js';
-import type { Tree } from '../kustomize/tree.js';
-import type { KnownSecrets } from '../secrets/known-secrets.js';
-import type { AskedApis, Capabilities, ChartProvider, ChartValues, Downloads } from './chart.js';
-import type { KnownManifests } from './known-manifests.js';
-import type { RenderCache } from './render-cache.js';
-import type { LikelyMistake, NotRendered } from './not-rendered.js';
-import type { RenderedManifest, Rendering, Target } from './rendering.js';
-import type { Location, SourceResolver } from './source-resolver.js';
-import type { FieldTable } from './spec-fields.js';
+import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import type { ObjectName } from '../../report.ts';
+import type { SourceField } from '../files/source-files.ts';
+import type { Tree } from '../kustomize/tree.ts';
+import type { KnownSecrets } from '../secrets/known-secrets.ts';
+import type { AskedApis, Capabilities, ChartProvider, ChartValues, Downloads } from './chart.ts';
+import type { KnownManifests } from './known-manifests.ts';
+import type { RenderCache } from './render-cache.ts';
+import type { LikelyMistake, NotRendered } from './not-rendered.ts';
+import type { RenderedManifest, Rendering, Target } from './rendering.ts';
+import type { Location, SourceResolver } from './source-resolver.ts';
+import type { FieldTable } from './spec-fields.ts';
 
 /** How many deliveries are worked on at a time. One more than the cores keeps those busy while one waits. */
 export const maxParallelDeliveries = Math.min(availableParallelism() + 1, 8);

@@ -1,15 +1,15 @@
 // Handles the values that SOPS has encrypted, which have the form `ENC[…]`.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#decryption
-import { getObject, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getObject, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { findPaths } from '../../../client/diagnostics/problem.js';
-import { hasHiddenValue, hiddenValueFor } from './hidden-values.js';
-import type { RenderedManifest } from './rendering.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import { findPaths } from '../../../client/diagnostics/problem.ts';
+import { hasHiddenValue, hiddenValueFor } from './hidden-values.ts';
+import type { RenderedManifest } from './rendering.ts';
 
 export const isEncrypted = (text: string): boolean => text.includes('ENC[');
 

@@ -1,9 +1,9 @@
 // The manifests of one cluster, in which a Flux or Argo CD object finds its sources and values.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../runtime/collections/collections.js';
-import { groupKindOf } from '../../group-kind.js';
-import type { ObjectName } from '../../report.js';
-import type { Position, Target } from './rendering.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import type { ObjectName } from '../../report.ts';
+import type { Position, Target } from './rendering.ts';
 
 /** A manifest that the project has supplied, and the file and line that it came from. */
 export interface Origin {

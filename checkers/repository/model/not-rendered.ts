@@ -1,8 +1,8 @@
 // The error for a Flux or Argo CD source that cannot be rendered, such as a suspended one. It does
 // not stop the run, whose report lists the source as not checked.
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { ObjectName, Source } from '../../report.js';
-import type { SourceField } from '../files/source-files.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { ObjectName, Source } from '../../report.ts';
+import type { SourceField } from '../files/source-files.ts';
 
 /** A likely mistake in a Flux or Argo CD object, such as a misspelled path. */
 export interface LikelyMistake {

@@ -2,8 +2,8 @@
 // have Flux or Argo CD objects.
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { findKustomization } from '../kustomize/program.js';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { findKustomization } from '../kustomize/program.ts';
 
 export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
 

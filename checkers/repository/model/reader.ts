@@ -1,9 +1,9 @@
 // Reads the files that a repository's own content names, which may come from an untrusted pull request.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import { portablePath, resolveInside } from '../files/root.js';
-import { NotRendered } from './not-rendered.js';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import { portablePath, resolveInside } from '../files/root.ts';
+import { NotRendered } from './not-rendered.ts';
 
 export class RepositoryReader {
   /** A real path. */

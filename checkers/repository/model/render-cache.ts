@@ -2,10 +2,10 @@
 // old version, in the new one and in its fresh installation, and starting a program is slow.
 import { createHash } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { PreparedChart } from './chart.js';
-import type { HelmResult, Rendering } from './rendering.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { PreparedChart } from './chart.ts';
+import type { HelmResult, Rendering } from './rendering.ts';
 
 export function digestOf(...parts: readonly (string | Buffer)[]): string {
   const hash = createHash('sha256');

@@ -1,17 +1,17 @@
 // The result of turning a source, such as a kustomization or a chart, into manifests.
 import { statSync } from 'node:fs';
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
 import type {
   FilePosition,
   SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { Source } from '../../report.js';
-import type { Tree } from '../kustomize/tree.js';
-import type { SourceField } from '../files/source-files.js';
-import { portableNameOf } from '../files/working-directory.js';
-import type { Capabilities, PulledChart } from './chart.js';
-import type { NotRendered } from './not-rendered.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import type { Source } from '../../report.ts';
+import type { Tree } from '../kustomize/tree.ts';
+import type { SourceField } from '../files/source-files.ts';
+import { portableNameOf } from '../files/working-directory.ts';
+import type { Capabilities, PulledChart } from './chart.ts';
+import type { NotRendered } from './not-rendered.ts';
 
 /** The object that a reference names. */
 export interface Target {

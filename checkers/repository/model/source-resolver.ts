@@ -2,18 +2,18 @@
 // `NotRendered`, because no Git repository is cloned.
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isIgnoredByGit } from '../files/find-files.js';
-import { KustomizationIndex } from '../kustomize/kustomization-index.js';
-import { isInside } from '../files/root.js';
-import { reportReading, type Reading } from '../files/readings.js';
-import { correctTypo } from '../../suggest-name.js';
-import type { SourceFiles } from '../files/source-files.js';
-import type { PulledChart } from './chart.js';
-import { Checkout, hasNamedSegment, type SourceIdentity } from './checkout.js';
-import { NotRendered, RemoteSource } from './not-rendered.js';
-import { RepositoryReader } from './reader.js';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { isIgnoredByGit } from '../files/find-files.ts';
+import { KustomizationIndex } from '../kustomize/kustomization-index.ts';
+import { isInside } from '../files/root.ts';
+import { reportReading, type Reading } from '../files/readings.ts';
+import { correctTypo } from '../../suggest-name.ts';
+import type { SourceFiles } from '../files/source-files.ts';
+import type { PulledChart } from './chart.ts';
+import { Checkout, hasNamedSegment, type SourceIdentity } from './checkout.ts';
+import { NotRendered, RemoteSource } from './not-rendered.ts';
+import { RepositoryReader } from './reader.ts';
 
 /** A Git repository, as a GitOps object names it. */
 export interface GitSource extends SourceIdentity {

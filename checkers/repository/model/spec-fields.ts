@@ -1,14 +1,14 @@
 // Compares the `spec` of a Flux or Argo CD object with the table of its kind's fields.
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { FieldPath } from '../../../client/diagnostics/problem.js';
-import { findMisspelled } from '../../../client/diagnostics/wording.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FieldPath } from '../../../client/diagnostics/problem.ts';
+import { findMisspelled } from '../../../client/diagnostics/wording.ts';
 
 /**
  * Each text lists paths, separated by spaces. `a.{b,c}` stands for `a.b` and `a.c`. A path goes

@@ -5,27 +5,27 @@ import {
   getObjects,
   getString,
   getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { listEntries } from '../files/find-files.js';
-import { findStrings } from '../files/source-files.js';
-import { imageNameOf } from '../kustomize/image-entries.js';
-import type { Kustomization, Reference } from '../kustomize/kustomization.js';
-import { hasKustomization } from '../kustomize/program.js';
-import { requireReadable, type Tree } from '../kustomize/tree.js';
-import { isFile } from '../model/project-format.js';
-import { remoteBase } from '../kustomize/fields.js';
-import { digestOf } from '../model/render-cache.js';
-import { NotRendered, RemoteSource } from '../model/not-rendered.js';
-import type { SourceResolver } from '../model/source-resolver.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { listEntries } from '../files/find-files.ts';
+import { findStrings } from '../files/source-files.ts';
+import { imageNameOf } from '../kustomize/image-entries.ts';
+import type { Kustomization, Reference } from '../kustomize/kustomization.ts';
+import { hasKustomization } from '../kustomize/program.ts';
+import { requireReadable, type Tree } from '../kustomize/tree.ts';
+import { isFile } from '../model/project-format.ts';
+import { remoteBase } from '../kustomize/fields.ts';
+import { digestOf } from '../model/render-cache.ts';
+import { NotRendered, RemoteSource } from '../model/not-rendered.ts';
+import type { SourceResolver } from '../model/source-resolver.ts';
 
 /** The content of each file that the reader has permitted, by the path that names it. */
 export type Contents = ReadonlyMap<string, Buffer>;

@@ -1,31 +1,31 @@
 // Builds a tree, in place or from a changed copy, and finds where each object is written.
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getObject } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { KustomizationIndex } from '../kustomize/kustomization-index.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import type { KustomizationIndex } from '../kustomize/kustomization-index.ts';
 import {
   findFileInTree,
   findOrigin,
   originAnnotation,
   positionOf,
   readOriginFile,
-} from '../kustomize/origins.js';
-import { BuildFailure, runKustomize, type RunOptions } from '../kustomize/program.js';
-import type { Tree } from '../kustomize/tree.js';
-import { withMetadata, type RenderContext } from '../model/delivery.js';
-import { RepositoryReader } from '../model/reader.js';
-import { digestOf, type BuildOutput } from '../model/render-cache.js';
-import type { RenderedManifest, Rendering } from '../model/rendering.js';
-import { isInside, portablePath } from '../files/root.js';
-import { parseFields, selectFields, type SourceFiles } from '../files/source-files.js';
-import { pathNameOf, portableNameOf } from '../files/working-directory.js';
-import type { BuildInputs } from './build-inputs.js';
+} from '../kustomize/origins.ts';
+import { BuildFailure, runKustomize, type RunOptions } from '../kustomize/program.ts';
+import type { Tree } from '../kustomize/tree.ts';
+import { withMetadata, type RenderContext } from '../model/delivery.ts';
+import { RepositoryReader } from '../model/reader.ts';
+import { digestOf, type BuildOutput } from '../model/render-cache.ts';
+import type { RenderedManifest, Rendering } from '../model/rendering.ts';
+import { isInside, portablePath } from '../files/root.ts';
+import { parseFields, selectFields, type SourceFiles } from '../files/source-files.ts';
+import { pathNameOf, portableNameOf } from '../files/working-directory.ts';
+import type { BuildInputs } from './build-inputs.ts';
 
 export interface BuildContext extends Pick<
   RenderContext,

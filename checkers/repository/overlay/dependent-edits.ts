@@ -1,21 +1,21 @@
 // Some edits of a kustomization fail the build unless the object that they name exists. If a chart of
 // `helmCharts` is missing, this file finds the edits that need its objects, and builds without them.
 import { resolve } from 'node:path';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { emptyContent } from '../kustomize/kustomization-index.js';
-import { listPaths } from '../kustomize/kustomization.js';
-import { digestOf } from '../model/render-cache.js';
-import type { RenderedManifest } from '../model/rendering.js';
-import type { Contents } from './build-inputs.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { emptyContent } from '../kustomize/kustomization-index.ts';
+import { listPaths } from '../kustomize/kustomization.ts';
+import { digestOf } from '../model/render-cache.ts';
+import type { RenderedManifest } from '../model/rendering.ts';
+import type { Contents } from './build-inputs.ts';
 
 /** The kustomizations of one build, by their directory. The top one comes first. */
 export type Kustomizations = ReadonlyMap<string, JsonObject>;

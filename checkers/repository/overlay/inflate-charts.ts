@@ -10,30 +10,30 @@ import {
   getString,
   getStrings,
   isEmpty,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import { HelmFailure, requireHelm } from '../helm/helm-template.js';
-import { renderChart } from '../helm/render-chart.js';
-import { findKustomizationFile } from '../kustomize/program.js';
-import type { Capabilities, PulledChart } from '../model/chart.js';
-import { RepositoryReader } from '../model/reader.js';
-import type { HelmRun, OmittedChart, RenderedManifest } from '../model/rendering.js';
-import { isFile, isUrl } from '../model/project-format.js';
-import { isInside } from '../files/root.js';
-import { parseVersion } from '../helm/remote-chart.js';
-import { findMistake, listHelmCharts, type HelmChartEntry } from '../helm/helm-charts.js';
-import { digestOf } from '../model/render-cache.js';
-import type { RenderContext } from '../model/delivery.js';
-import { NotRendered } from '../model/not-rendered.js';
-import { prepareChart } from '../helm/prepare-release.js';
-import { locateRemoteChart } from '../helm/locate-remote-chart.js';
-import { helmGeneratedAnnotation, type GeneratedFile } from './build-tree.js';
-import type { Overlay } from './overlay.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import { HelmFailure, requireHelm } from '../helm/helm-template.ts';
+import { renderChart } from '../helm/render-chart.ts';
+import { findKustomizationFile } from '../kustomize/program.ts';
+import type { Capabilities, PulledChart } from '../model/chart.ts';
+import { RepositoryReader } from '../model/reader.ts';
+import type { HelmRun, OmittedChart, RenderedManifest } from '../model/rendering.ts';
+import { isFile, isUrl } from '../model/project-format.ts';
+import { isInside } from '../files/root.ts';
+import { parseVersion } from '../helm/remote-chart.ts';
+import { findMistake, listHelmCharts, type HelmChartEntry } from '../helm/helm-charts.ts';
+import { digestOf } from '../model/render-cache.ts';
+import type { RenderContext } from '../model/delivery.ts';
+import { NotRendered } from '../model/not-rendered.ts';
+import { prepareChart } from '../helm/prepare-release.ts';
+import { locateRemoteChart } from '../helm/locate-remote-chart.ts';
+import { helmGeneratedAnnotation, type GeneratedFile } from './build-tree.ts';
+import type { Overlay } from './overlay.ts';
 
 type InflationContext = RenderContext &
   Pick<Overlay, 'isProject'> & { readonly capabilities: Capabilities };

@@ -6,18 +6,18 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { isInside } from '../files/root.js';
-import { digestOf } from '../model/render-cache.js';
-import { digestOfRemoteEdits, type BuildInputs, type Contents } from './build-inputs.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { isInside } from '../files/root.ts';
+import { digestOf } from '../model/render-cache.ts';
+import { digestOfRemoteEdits, type BuildInputs, type Contents } from './build-inputs.ts';
 
 const parseObjects = (text: string | Buffer = ''): JsonObject[] =>
   fallBackOnError([], () => readDocuments(Buffer.from(text)))

@@ -2,21 +2,21 @@
 // which are its `Overlay`. Both tools write them into the kustomization of the object's directory.
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { getObjects, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getObjects, isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { findKustomizationField } from '../kustomize/fields.js';
-import { emptyContent } from '../kustomize/kustomization-index.js';
-import { toKustomization } from '../kustomize/kustomization.js';
-import { findKustomizationFile } from '../kustomize/program.js';
-import { readTree, type Tree } from '../kustomize/tree.js';
-import type { Capabilities } from '../model/chart.js';
-import type { SourceResolver } from '../model/source-resolver.js';
-import { portablePath } from '../files/root.js';
-import type { SourceField } from '../files/source-files.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { findKustomizationField } from '../kustomize/fields.ts';
+import { emptyContent } from '../kustomize/kustomization-index.ts';
+import { toKustomization } from '../kustomize/kustomization.ts';
+import { findKustomizationFile } from '../kustomize/program.ts';
+import { readTree, type Tree } from '../kustomize/tree.ts';
+import type { Capabilities } from '../model/chart.ts';
+import type { SourceResolver } from '../model/source-resolver.ts';
+import { portablePath } from '../files/root.ts';
+import type { SourceField } from '../files/source-files.ts';
 
 export interface Overlay {
   /** The directory that the GitOps object names. */

@@ -1,28 +1,28 @@
 // Renders a directory that a Flux or Argo CD object points to. The object's `Overlay` changes the
 // directory's own kustomization, so a temporary copy is built.
 import { resolve } from 'node:path';
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   ManifestError,
   readDocuments,
   readManifests,
   toManifests,
   type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { inApplyOrder } from '../../../client/apply/apply-order.js';
-import { localInputs } from '../../../client/manifests/local-manifests.js';
-import { readManifestSet, type ManifestInputs } from '../../../client/manifests/manifests.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { findProgram } from '../../../runtime/process/programs.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { groupKindOf } from '../../group-kind.js';
-import { HelmFailure } from '../helm/helm-template.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { inApplyOrder } from '../../../client/apply/apply-order.ts';
+import { localInputs } from '../../../client/manifests/local-manifests.ts';
+import { readManifestSet, type ManifestInputs } from '../../../client/manifests/manifests.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { findProgram } from '../../../runtime/process/programs.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import { HelmFailure } from '../helm/helm-template.ts';
 import {
   BuildFailure,
   findKustomizationFile,
@@ -30,37 +30,37 @@ import {
   hasKustomization,
   MissingProgram,
   noProgramReason,
-} from '../kustomize/program.js';
-import type { Tree } from '../kustomize/tree.js';
-import type { RepositoryReader } from '../model/reader.js';
+} from '../kustomize/program.ts';
+import type { Tree } from '../kustomize/tree.ts';
+import type { RepositoryReader } from '../model/reader.ts';
 import {
   toSource,
   type OmittedChart,
   type RenderedManifest,
   type RenderError,
   type Rendering,
-} from '../model/rendering.js';
-import { digestOf } from '../model/render-cache.js';
-import type { RenderContext } from '../model/delivery.js';
-import { LacksProgram, NotRendered, RemoteSource } from '../model/not-rendered.js';
-import type { SourceResolver } from '../model/source-resolver.js';
-import { portableNameOf } from '../files/working-directory.js';
+} from '../model/rendering.ts';
+import { digestOf } from '../model/render-cache.ts';
+import type { RenderContext } from '../model/delivery.ts';
+import { LacksProgram, NotRendered, RemoteSource } from '../model/not-rendered.ts';
+import type { SourceResolver } from '../model/source-resolver.ts';
+import { portableNameOf } from '../files/working-directory.ts';
 import {
   describeRemoteBase,
   digestOfRemoteEdits,
   listBuildInputs,
   type BuildInputs,
-} from './build-inputs.js';
-import { buildTree, digestOfCopy, type Copy } from './build-tree.js';
+} from './build-inputs.ts';
+import { buildTree, digestOfCopy, type Copy } from './build-tree.ts';
 import {
   buildWithoutDependentEdits,
   isUnmatchedEdit,
   type Kustomizations,
   type PartialBuild,
-} from './dependent-edits.js';
-import { inflateCharts, type Inflation } from './inflate-charts.js';
-import { digestOfChartEdits, withOptionalPatches } from './optional-patches.js';
-import { readOverlay, type Overlay, type OverlayTree } from './overlay.js';
+} from './dependent-edits.ts';
+import { inflateCharts, type Inflation } from './inflate-charts.ts';
+import { digestOfChartEdits, withOptionalPatches } from './optional-patches.ts';
+import { readOverlay, type Overlay, type OverlayTree } from './overlay.ts';
 
 /** Whether a file has manifests. An invalid file counts, so that its error is reported. */
 export const hasManifests = (file: string, reader: RepositoryReader): boolean =>

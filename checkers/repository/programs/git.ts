@@ -4,10 +4,10 @@
 import { execFile } from 'node:child_process';
 import { devNull } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { findProgram } from '../../../runtime/process/programs.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { findProgram } from '../../../runtime/process/programs.ts';
 
 export interface TreeEntry {
   readonly type: 'file' | 'symlink' | 'submodule';

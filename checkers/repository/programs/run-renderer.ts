@@ -1,8 +1,8 @@
 // Runs kustomize or `helm template`, within the limits that all renderings of a process share.
 import { availableParallelism } from 'node:os';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
-import { Command, type CommandEnd } from '../../command.js';
-import { workingDirectory } from '../files/working-directory.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.ts';
+import { Command, type CommandEnd } from '../../command.ts';
+import { workingDirectory } from '../files/working-directory.ts';
 
 /** A rendering needs about one core and up to several hundred MiB. */
 export const maxParallelRenderers = Math.min(availableParallelism(), 8);

@@ -1,6 +1,6 @@
 // The filter through which each report of `validate`, `lsp` and `try` passes, and each thrown error.
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { KnownSecrets } from './known-secrets.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { KnownSecrets } from './known-secrets.ts';
 
 /** Programs read these fields, which hold a constant or the path of a file. All others are filtered. */
 const fixedFields: ReadonlySet<string> = new Set([

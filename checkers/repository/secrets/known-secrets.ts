@@ -1,15 +1,15 @@
 // Collects the Secrets of one run, so that their values can be removed from its output. A message
 // may quote any field of any object, and the errors of kustomize and Helm quote their input.
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { Redactor } from '../../../client/redaction/redactor.js';
-import { partsOf } from '../../../client/redaction/secret-forms.js';
-import { listEnvFiles, type Tree } from '../kustomize/tree.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { Redactor } from '../../../client/redaction/redactor.ts';
+import { partsOf } from '../../../client/redaction/secret-forms.ts';
+import { listEnvFiles, type Tree } from '../kustomize/tree.ts';
 import {
   fieldNameOf,
   listDescendants,
@@ -19,7 +19,7 @@ import {
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../files/source-files.js';
+} from '../files/source-files.ts';
 
 /** A shorter value would be a part of many ordinary words. */
 const minFoldedLength = 6;

@@ -4,20 +4,20 @@
 //     This step looks stuck.
 //     Cause: Pod default/db-0 is Pending: …
 //     Try: Add a StorageClass fast with -f, …
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import type { Note } from '../../report.js';
-import type { Checkpoint } from '../compare/checkpoint.js';
-import { isWatch, resourceNameOf } from '../model/request-records.js';
-import { describeStep, type Step } from '../model/scenario.js';
-import { shapeOfLine } from '../run/evidence.js';
-import type { Run } from '../run/run.js';
-import { seconds } from '../run/stopwatch.js';
-import { findCurrentSigns, waitForCause } from './clean-step.js';
-import { predictRejection } from './rejected-samples.js';
-import { isCause, type Sign } from './sign.js';
-import { hasNewRunningPods } from './signs.js';
-import { describeSigns, findSignsOfStep, toStuckNote, type StuckStep } from './stuck-steps.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import type { Note } from '../../report.ts';
+import type { Checkpoint } from '../compare/checkpoint.ts';
+import { isWatch, resourceNameOf } from '../model/request-records.ts';
+import { describeStep, type Step } from '../model/scenario.ts';
+import { shapeOfLine } from '../run/evidence.ts';
+import type { Run } from '../run/run.ts';
+import { seconds } from '../run/stopwatch.ts';
+import { findCurrentSigns, waitForCause } from './clean-step.ts';
+import { predictRejection } from './rejected-samples.ts';
+import { isCause, type Sign } from './sign.ts';
+import { hasNewRunningPods } from './signs.ts';
+import { describeSigns, findSignsOfStep, toStuckNote, type StuckStep } from './stuck-steps.ts';
 
 export interface CleanProgressDeps {
   readonly onProgress: (line: string) => void;

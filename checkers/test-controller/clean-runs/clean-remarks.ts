@@ -1,19 +1,19 @@
 // Finds what is worth reporting about the clean runs: objects that remain after the final deletion,
 // watched kinds that the scenario never creates, and steps that ended before a polling controller
 // had seen them.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { isKind } from '../../group-kind.js';
-import type { Expectation } from '../compare/expectation.js';
-import type { Checkpoint } from '../compare/checkpoint.js';
-import type { SweepNote, WarningType } from '../model/remark-types.js';
-import { isWatch, resourceNameOf } from '../model/request-records.js';
-import { describeStep, type Step } from '../model/scenario.js';
-import type { Snapshot } from '../model/snapshot.js';
-import type { SweepDiagnosis } from '../model/types.js';
-import type { Inputs } from '../run/settings.js';
-import { seconds } from '../run/stopwatch.js';
-import { findLeakedClaims } from './leaked-claims.js';
-import { describeTerminating } from './stuck-finalizers.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { isKind } from '../../group-kind.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import type { Checkpoint } from '../compare/checkpoint.ts';
+import type { SweepNote, WarningType } from '../model/remark-types.ts';
+import { isWatch, resourceNameOf } from '../model/request-records.ts';
+import { describeStep, type Step } from '../model/scenario.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import type { SweepDiagnosis } from '../model/types.ts';
+import type { Inputs } from '../run/settings.ts';
+import { seconds } from '../run/stopwatch.ts';
+import { findLeakedClaims } from './leaked-claims.ts';
+import { describeTerminating } from './stuck-finalizers.ts';
 
 type Warning = Readonly<{ type: WarningType; message: string; acceptPattern: string }>;
 

@@ -1,40 +1,40 @@
 // Performs the three initial clean runs, and the long runs.
 import assert from 'node:assert/strict';
-import { sleep } from '../../../runtime/time/clock.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { Expectation } from '../compare/expectation.js';
-import type { Checkpoint } from '../compare/checkpoint.js';
-import { isStatusChange, type StatusChange } from '../compare/late-status.js';
+import { sleep } from '../../../runtime/time/clock.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { Expectation } from '../compare/expectation.ts';
+import type { Checkpoint } from '../compare/checkpoint.ts';
+import { isStatusChange, type StatusChange } from '../compare/late-status.ts';
 import {
   DiagnosisError,
   InconclusiveError,
   OptionError,
   SampleError,
   SetupError,
-} from '../model/errors.js';
-import type { SweepNote } from '../model/remark-types.js';
-import { ignoreFlagFor } from '../model/rule-flags.js';
-import { describeStep, type Scenario, type Step } from '../model/scenario.js';
-import type { Snapshot } from '../model/snapshot.js';
-import { groupOf, type State } from '../model/state.js';
-import type { Evidence, SweepDiagnosis } from '../model/types.js';
-import { collectEvidence } from '../run/evidence.js';
-import type { RunPool } from '../run/run-pool.js';
-import type { Run } from '../run/run.js';
-import { cleanRunId, type Settings } from '../run/settings.js';
-import { seconds } from '../run/stopwatch.js';
-import { CleanProgress, type CleanProgressDeps } from './clean-progress.js';
-import { findShortSteps } from './clean-remarks.js';
+} from '../model/errors.ts';
+import type { SweepNote } from '../model/remark-types.ts';
+import { ignoreFlagFor } from '../model/rule-flags.ts';
+import { describeStep, type Scenario, type Step } from '../model/scenario.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { groupOf, type State } from '../model/state.ts';
+import type { Evidence, SweepDiagnosis } from '../model/types.ts';
+import { collectEvidence } from '../run/evidence.ts';
+import type { RunPool } from '../run/run-pool.ts';
+import type { Run } from '../run/run.ts';
+import { cleanRunId, type Settings } from '../run/settings.ts';
+import { seconds } from '../run/stopwatch.ts';
+import { CleanProgress, type CleanProgressDeps } from './clean-progress.ts';
+import { findShortSteps } from './clean-remarks.ts';
 import {
   describeUnfinishedStep,
   findCause,
   performCleanStep,
   throwIfNothingToTest,
   waitForLateWrites,
-} from './clean-step.js';
-import type { Sign } from './sign.js';
-import { listStuckObjects, waitForFinalizers, type StuckObject } from './stuck-finalizers.js';
-import { describeSigns, findStuckSteps, toStuckNote, type StuckStep } from './stuck-steps.js';
+} from './clean-step.ts';
+import type { Sign } from './sign.ts';
+import { listStuckObjects, waitForFinalizers, type StuckObject } from './stuck-finalizers.ts';
+import { describeSigns, findStuckSteps, toStuckNote, type StuckStep } from './stuck-steps.ts';
 
 export interface CleanRunsDeps extends CleanProgressDeps {
   readonly settings: Settings;

@@ -1,26 +1,26 @@
 // Performs one step of a clean run, and records its checkpoint. The step is finished once the quiet
 // period has passed and its wait conditions hold. If that does not happen, the error says why.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { describeUnreadyPods } from '../../../cluster/test-controls/diagnosis.js';
-import { writeVerbs } from '../../../cluster/test-controls/match.js';
-import type { Checkpoint, StepObservation } from '../compare/checkpoint.js';
-import { describeWrite } from '../compare/describe-change.js';
-import type { Difference } from '../model/difference.js';
-import { InconclusiveError, SetupError } from '../model/errors.js';
-import { formatKey } from '../model/object-key.js';
-import { ignoreFlagFor } from '../model/rule-flags.js';
-import type { Step } from '../model/scenario.js';
-import type { Snapshot } from '../model/snapshot.js';
-import { RejectedManifestError, unmetConditions } from '../run/actions.js';
-import { summarizeNotableRequests } from '../run/evidence.js';
-import type { Run } from '../run/run.js';
-import { manifestFilesOf, manifestsOf } from '../run/settings.js';
-import { findSetupProblem, type SetupProblem } from '../run/setup-hints.js';
-import { seconds, Stopwatch } from '../run/stopwatch.js';
-import { explainRejection, recordMissingNamespaces } from './rejected-samples.js';
-import { isCause, type Sign } from './sign.js';
-import { findSigns } from './signs.js';
-import { describeSigns, findStuckSteps, noReactionAdvice } from './stuck-steps.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { describeUnreadyPods } from '../../../cluster/test-controls/diagnosis.ts';
+import { writeVerbs } from '../../../cluster/test-controls/match.ts';
+import type { Checkpoint, StepObservation } from '../compare/checkpoint.ts';
+import { describeWrite } from '../compare/describe-change.ts';
+import type { Difference } from '../model/difference.ts';
+import { InconclusiveError, SetupError } from '../model/errors.ts';
+import { formatKey } from '../model/object-key.ts';
+import { ignoreFlagFor } from '../model/rule-flags.ts';
+import type { Step } from '../model/scenario.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { RejectedManifestError, unmetConditions } from '../run/actions.ts';
+import { summarizeNotableRequests } from '../run/evidence.ts';
+import type { Run } from '../run/run.ts';
+import { manifestFilesOf, manifestsOf } from '../run/settings.ts';
+import { findSetupProblem, type SetupProblem } from '../run/setup-hints.ts';
+import { seconds, Stopwatch } from '../run/stopwatch.ts';
+import { explainRejection, recordMissingNamespaces } from './rejected-samples.ts';
+import { isCause, type Sign } from './sign.ts';
+import { findSigns } from './signs.ts';
+import { describeSigns, findStuckSteps, noReactionAdvice } from './stuck-steps.ts';
 
 const maxConnectMs = 15_000;
 const quietPeriodsOfSlowStart = 4;

@@ -1,9 +1,9 @@
 // Says what to do about a request that RBAC denies.
-import { getObjects, getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Snapshot } from '../model/snapshot.js';
-import { listLive, literalKeyOf } from './sign.js';
+import { getObjects, getStrings } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { listLive, literalKeyOf } from './sign.ts';
 
 const rbacGroup = 'rbac.authorization.k8s.io';
 

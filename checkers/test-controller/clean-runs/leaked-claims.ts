@@ -2,11 +2,11 @@
 // claims by default, and so do many controllers. A remaining claim therefore counts only if the
 // controller has answered a deletion by deleting a comparable claim.
 import { isDeepStrictEqual } from 'node:util';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { isKind } from '../../group-kind.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { isLive, listLive, literalKeyOf } from './sign.js';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { isKind } from '../../group-kind.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import { isLive, listLive, literalKeyOf } from './sign.ts';
 
 export interface LeakedClaim {
   readonly claim: ObjectHistory;

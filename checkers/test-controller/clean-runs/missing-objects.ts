@@ -1,19 +1,19 @@
 // Finds the objects that the controller needs, and that nothing has created. Many controllers also
 // look for optional objects, so a 404 alone is no sign: the scenario must refer to the object, or
 // the controller must report an error that names it.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import { formatKey } from '../model/object-key.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import { formatKey } from '../model/object-key.ts';
 import {
   hasSucceeded,
   keepsFailing,
   listFailingStatuses,
   listRepeatedErrors,
   listWarnings,
-} from './reported-errors.js';
-import { findRepeatedReads, wordsOf, type Sign, type StepEnd } from './sign.js';
+} from './reported-errors.ts';
+import { findRepeatedReads, wordsOf, type Sign, type StepEnd } from './sign.ts';
 
 interface Lookup {
   /** As the evidence spells it, such as `Secret` or `secrets`. */

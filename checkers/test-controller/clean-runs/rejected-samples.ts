@@ -1,17 +1,17 @@
 // Checks the manifests of the steps, and says what to do about one that the cluster rejects.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
-import { closestTo } from '../../../runtime/text/suggest.js';
-import { groupKindOf } from '../../group-kind.js';
-import { InconclusiveError, SampleError } from '../model/errors.js';
-import { inNamespace, type Step } from '../model/scenario.js';
-import { applyObject, isDecodingError, RejectedManifestError } from '../run/actions.js';
-import { excerptFaultLog, isErrorLine } from '../run/evidence.js';
-import { findCrdPath } from '../run/find-crd-path.js';
-import type { Run } from '../run/run.js';
-import { manifestFilesOf, type Settings } from '../run/settings.js';
-import { adviseOnNotFound } from './missing-objects.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { isCrd, isNamespace } from '../../../client/apply/apply-order.ts';
+import { closestTo } from '../../../runtime/text/suggest.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import { InconclusiveError, SampleError } from '../model/errors.ts';
+import { inNamespace, type Step } from '../model/scenario.ts';
+import { applyObject, isDecodingError, RejectedManifestError } from '../run/actions.ts';
+import { excerptFaultLog, isErrorLine } from '../run/evidence.ts';
+import { findCrdPath } from '../run/find-crd-path.ts';
+import type { Run } from '../run/run.ts';
+import { manifestFilesOf, type Settings } from '../run/settings.ts';
+import { adviseOnNotFound } from './missing-objects.ts';
 
 /**
  * Applies the manifests as a dry run, before the controller starts, and describes the first that is

@@ -1,9 +1,9 @@
 // Finds the errors that a controller reports: in its log, in a status, or in an Event.
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { isErrorLine, shapeOfLine } from '../run/evidence.js';
-import { isLive, literalKeyOf, type StepEnd } from './sign.js';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import { isErrorLine, shapeOfLine } from '../run/evidence.ts';
+import { isLive, literalKeyOf, type StepEnd } from './sign.ts';
 
 /** The messages of Go, gRPC, Node.js, Python and Java for a connection that could not be opened. */
 export const connectionFailure =

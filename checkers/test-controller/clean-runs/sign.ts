@@ -1,13 +1,13 @@
 // Declares a sign that a step is stuck, and the helpers that the functions which find signs share.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { writeVerbs } from '../../../cluster/test-controls/match.js';
-import { isKind } from '../../group-kind.js';
-import type { StepObservation } from '../compare/checkpoint.js';
-import { formatKey, type ObjectKey } from '../model/object-key.js';
-import type { Scenario, Step } from '../model/scenario.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { leaseKind } from '../normalize/leader-lock.js';
-import { describeRequest } from '../run/evidence.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { writeVerbs } from '../../../cluster/test-controls/match.ts';
+import { isKind } from '../../group-kind.ts';
+import type { StepObservation } from '../compare/checkpoint.ts';
+import { formatKey, type ObjectKey } from '../model/object-key.ts';
+import type { Scenario, Step } from '../model/scenario.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import { leaseKind } from '../normalize/leader-lock.ts';
+import { describeRequest } from '../run/evidence.ts';
 
 export interface Sign {
   /**

@@ -5,16 +5,16 @@ import {
   getObjects,
   getString,
   getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { whyNotReady } from '../../../cluster/test-controls/diagnosis.js';
-import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { masks } from '../model/masks.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { describeRequest, findLastError, isErrorLine, quoteLine } from '../run/evidence.js';
-import { isOptionalRequest } from '../run/permissions.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { whyNotReady } from '../../../cluster/test-controls/diagnosis.ts';
+import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.ts';
+import { masks } from '../model/masks.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import { describeRequest, findLastError, isErrorLine, quoteLine } from '../run/evidence.ts';
+import { isOptionalRequest } from '../run/permissions.ts';
 import {
   connectionFailure,
   droppedConnection,
@@ -25,9 +25,9 @@ import {
   listWarnings,
   reportsSuccess,
   withoutPassedFailures,
-} from './reported-errors.js';
-import { adviseOnDenial } from './denied-requests.js';
-import { adviseOnNotFound, findMissingObjects, namesDeletedSample } from './missing-objects.js';
+} from './reported-errors.ts';
+import { adviseOnDenial } from './denied-requests.ts';
+import { adviseOnNotFound, findMissingObjects, namesDeletedSample } from './missing-objects.ts';
 import {
   findRepeatedReads,
   isCause,
@@ -36,7 +36,7 @@ import {
   wordsOf,
   type Sign,
   type StepEnd,
-} from './sign.js';
+} from './sign.ts';
 
 /** The signs that name a cause come before those that may only be its effect. */
 export function findSigns(end: StepEnd): Sign[] {

@@ -3,17 +3,17 @@
 // A step of a clean run ends after a short quiet period, which a slow cleanup may outlast. An object
 // that is still terminating then is only a suspect. One more run waits for the whole timeout, and
 // the finalizer is a finding if it remains.
-import { getInt, getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import type { Expectation } from '../compare/expectation.js';
-import type { ObjectKey } from '../model/object-key.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import type { Run } from '../run/run.js';
-import { manifestsOf, type Inputs } from '../run/settings.js';
-import { Stopwatch } from '../run/stopwatch.js';
-import { connectionFailure } from './reported-errors.js';
-import { listLive } from './sign.js';
-import { isUnserved } from './signs.js';
+import { getInt, getStrings } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import type { ObjectKey } from '../model/object-key.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import type { Run } from '../run/run.ts';
+import { manifestsOf, type Inputs } from '../run/settings.ts';
+import { Stopwatch } from '../run/stopwatch.ts';
+import { connectionFailure } from './reported-errors.ts';
+import { listLive } from './sign.ts';
+import { isUnserved } from './signs.ts';
 
 export interface StuckObject {
   readonly key: ObjectKey;

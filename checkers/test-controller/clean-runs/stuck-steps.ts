@@ -2,13 +2,13 @@
 // may wait forever for a connection to its Pods, in which no container runs. The faults are then
 // tested against that failure, and "Passed" says little about the code that comes after it, so the
 // progress and the report say so.
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import type { Checkpoint } from '../compare/checkpoint.js';
-import type { SweepNote } from '../model/remark-types.js';
-import { describeStep, type Step } from '../model/scenario.js';
-import { shapeOfLine } from '../run/evidence.js';
-import { type Sign, type StepEnd } from './sign.js';
-import { findSigns } from './signs.js';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import type { Checkpoint } from '../compare/checkpoint.ts';
+import type { SweepNote } from '../model/remark-types.ts';
+import { describeStep, type Step } from '../model/scenario.ts';
+import { shapeOfLine } from '../run/evidence.ts';
+import { type Sign, type StepEnd } from './sign.ts';
+import { findSigns } from './signs.ts';
 
 export interface StuckStep {
   readonly step: Step;

@@ -1,8 +1,8 @@
 // The record of one step of a clean run.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Snapshot } from '../model/snapshot.js';
-import type { ProgramFailure, ProgramOutput } from '../programs/describe-processes.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import type { ProgramFailure, ProgramOutput } from '../programs/describe-processes.ts';
 
 /** The evidence from Pod programs at the end of a step. */
 export interface ProgramEvidence {

@@ -2,11 +2,11 @@
 // example, the clean runs replaced a Pod after a change to its configuration, and the run with a
 // fault kept the old, identical Pod. Other cases are a write after a restart, an object that an
 // upgrade replaced, and a write that keeps being rejected.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { identityOf, type Difference } from '../model/difference.js';
-import { isStatusPath, type FieldPath } from '../model/field-path.js';
-import { formatKey } from '../model/object-key.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.ts';
+import { identityOf, type Difference } from '../model/difference.ts';
+import { isStatusPath, type FieldPath } from '../model/field-path.ts';
+import { formatKey } from '../model/object-key.ts';
 import {
   countCreated,
   countExisting,
@@ -15,8 +15,8 @@ import {
   selectKeys,
   type ObjectGroup,
   type State,
-} from '../model/state.js';
-import { variesIn } from './compare.js';
+} from '../model/state.ts';
+import { variesIn } from './compare.ts';
 
 /**
  * Selects the groups to compare. Pods count even if they are not touched, because a controller

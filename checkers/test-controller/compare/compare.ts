@@ -9,7 +9,7 @@ import {
   isEmptyAgainstUnset,
   type Difference,
   type Side,
-} from '../model/difference.js';
+} from '../model/difference.ts';
 import {
   isInList,
   isInside,
@@ -20,8 +20,8 @@ import {
   mayHoldSecretValues,
   wholeObject,
   type FieldPath,
-} from '../model/field-path.js';
-import { isGeneratedKey, type ObjectKey } from '../model/object-key.js';
+} from '../model/field-path.ts';
+import { isGeneratedKey, type ObjectKey } from '../model/object-key.ts';
 import {
   countCreated,
   countExisting,
@@ -32,9 +32,9 @@ import {
   valueAt,
   type ObjectGroup,
   type State,
-} from '../model/state.js';
-import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
-import { hideValues, shortenValues } from './shown-values.js';
+} from '../model/state.ts';
+import { learnRandomSuffixes } from '../normalize/random-suffixes.ts';
+import { hideValues, shortenValues } from './shown-values.ts';
 
 /** The objects with one key, in each clean run and in the run that is compared with them. */
 interface Comparison {

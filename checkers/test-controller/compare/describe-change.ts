@@ -4,15 +4,15 @@
 //                      `status.phase from "Starting" to "Ready"`.
 //   describeStaleView  What old data (a "stale view") the controller read after a restart, as in
 //                      `the view held App default/shop with spec.replicas: 1 (now 3)`.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { ClusterRecorder, ObjectRecord } from '../../live/recorder.js';
-import { isMetadataPath, isStatusPath, type FieldPath } from '../model/field-path.js';
-import { formatKey } from '../model/object-key.js';
-import { valueAt } from '../model/state.js';
-import { changedPaths, flatten } from '../normalize/flatten.js';
-import { isSecretObject } from '../normalize/secret-data.js';
-import { shortenValues } from './shown-values.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { ClusterRecorder, ObjectRecord } from '../../live/recorder.ts';
+import { isMetadataPath, isStatusPath, type FieldPath } from '../model/field-path.ts';
+import { formatKey } from '../model/object-key.ts';
+import { valueAt } from '../model/state.ts';
+import { changedPaths, flatten } from '../normalize/flatten.ts';
+import { isSecretObject } from '../normalize/secret-data.ts';
+import { shortenValues } from './shown-values.ts';
 
 const maxFields = 3;
 const maxObjects = 3;

@@ -1,24 +1,24 @@
 // The expected result of each step, and what else the clean runs have shown about the controller.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Difference, Subject } from '../model/difference.js';
-import type { ObjectKey } from '../model/object-key.js';
-import { isWatch, resourceNameOf } from '../model/request-records.js';
-import type { Scenario } from '../model/scenario.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { groupOf, type State } from '../model/state.js';
-import { normalize, normalizedKeyOf, type NormalizeOptions } from '../normalize/normalize.js';
-import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
-import { findConstants, type Constants } from '../normalize/varying-text.js';
-import type { Checkpoint } from './checkpoint.js';
-import { writesBetween } from './compare-work.js';
-import { compare, variesIn } from './compare.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { Difference, Subject } from '../model/difference.ts';
+import type { ObjectKey } from '../model/object-key.ts';
+import { isWatch, resourceNameOf } from '../model/request-records.ts';
+import type { Scenario } from '../model/scenario.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import { groupOf, type State } from '../model/state.ts';
+import { normalize, normalizedKeyOf, type NormalizeOptions } from '../normalize/normalize.ts';
+import { learnRandomSuffixes } from '../normalize/random-suffixes.ts';
+import { findConstants, type Constants } from '../normalize/varying-text.ts';
+import type { Checkpoint } from './checkpoint.ts';
+import { writesBetween } from './compare-work.ts';
+import { compare, variesIn } from './compare.ts';
 import {
   hasLateValue,
   isStatusChange,
   toLateStatus,
   undoChanges,
   type LateStatus,
-} from './late-status.js';
+} from './late-status.ts';
 
 /** The controller's idle time and its number of writes in one step. */
 type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;

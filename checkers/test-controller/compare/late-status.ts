@@ -1,8 +1,8 @@
 // A controller may refresh a status long after its other work, as with `RequeueAfter`. A long run
 // then shows a second correct value for the field, such as `role: replica` after `role: primary`.
-import type { Difference } from '../model/difference.js';
-import { isStatusPath } from '../model/field-path.js';
-import { groupOf, type State } from '../model/state.js';
+import type { Difference } from '../model/difference.ts';
+import { isStatusPath } from '../model/field-path.ts';
+import { groupOf, type State } from '../model/state.ts';
 
 /** `values.actual` is the late value. */
 export type StatusChange = Difference & { readonly type: 'field' };

@@ -1,6 +1,6 @@
 // Formats the two values in a message such as `spec.replicas is 1, expected 3`. Each input is JSON
 // text, or undefined if the field is not set.
-import { commonPrefixLength } from '../normalize/random-suffixes.js';
+import { commonPrefixLength } from '../normalize/random-suffixes.ts';
 
 type ShownValues = Readonly<{ actual: string; expected: string }>;
 

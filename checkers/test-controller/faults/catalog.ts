@@ -1,16 +1,16 @@
 // The list of all faults.
-import { downtime } from './catalog/downtime.js';
-import { drift } from './catalog/drift.js';
-import { freshCreation } from './catalog/fresh-creation.js';
-import { kindLag } from './catalog/kind-lag.js';
-import { everyWrite, laterWrites, skippedWork } from './catalog/modifiers.js';
-import { restart } from './catalog/restart.js';
-import { staleList, staleView } from './catalog/stale-data.js';
-import { overlap, recreate, skippedStep } from './catalog/two-step-faults.js';
-import { upgrade } from './catalog/upgrade.js';
-import { watchClose, watchExpiry, watchLag, watchStall } from './catalog/watch-faults.js';
-import { conflict, crash, lostResponse, serverError } from './catalog/write-faults.js';
-import type { Fault, FaultChoice } from './fault.js';
+import { downtime } from './catalog/downtime.ts';
+import { drift } from './catalog/drift.ts';
+import { freshCreation } from './catalog/fresh-creation.ts';
+import { kindLag } from './catalog/kind-lag.ts';
+import { everyWrite, laterWrites, skippedWork } from './catalog/modifiers.ts';
+import { restart } from './catalog/restart.ts';
+import { staleList, staleView } from './catalog/stale-data.ts';
+import { overlap, recreate, skippedStep } from './catalog/two-step-faults.ts';
+import { upgrade } from './catalog/upgrade.ts';
+import { watchClose, watchExpiry, watchLag, watchStall } from './catalog/watch-faults.ts';
+import { conflict, crash, lostResponse, serverError } from './catalog/write-faults.ts';
+import type { Fault, FaultChoice } from './fault.ts';
 
 /** Every value of --faults but the sets, in the order of the help, the reference and a step's runs. */
 export const faultChoices: readonly (Fault | FaultChoice)[] = [

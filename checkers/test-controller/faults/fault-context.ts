@@ -4,13 +4,13 @@ import type {
   FaultAction,
   FaultHandle,
   FaultRule,
-} from '../../../apiserver/apimachinery/test-control-types.js';
-import { InconclusiveError } from '../model/errors.js';
-import { describeStep, type Step } from '../model/scenario.js';
-import type { State } from '../model/state.js';
-import type { OnBlocked, Run } from '../run/run.js';
-import { Stopwatch } from '../run/stopwatch.js';
-import type { PlannedWrite } from './write-points.js';
+} from '../../../apiserver/apimachinery/test-control-types.ts';
+import { InconclusiveError } from '../model/errors.ts';
+import { describeStep, type Step } from '../model/scenario.ts';
+import type { State } from '../model/state.ts';
+import type { OnBlocked, Run } from '../run/run.ts';
+import { Stopwatch } from '../run/stopwatch.ts';
+import type { PlannedWrite } from './write-points.ts';
 
 export interface FaultContext {
   /** The cluster and the controller process that the fault acts on. */

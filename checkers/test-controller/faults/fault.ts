@@ -1,14 +1,14 @@
 // The contract between a fault and the engine. A `Fault` says everything about itself: when it is
 // planned, what it does, and how its runs are judged. No other file knows its name. README.md has
 // the recipe for a new one.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Assumption } from '../../live/assumptions.js';
-import type { Expectation } from '../compare/expectation.js';
-import type { Difference } from '../model/difference.js';
-import type { Step } from '../model/scenario.js';
-import type { State } from '../model/state.js';
-import type { ActiveFault, FaultContext } from './fault-context.js';
-import type { PlannedWrite, StepWrites } from './write-points.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { Assumption } from '../../live/assumptions.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import type { Difference } from '../model/difference.ts';
+import type { Step } from '../model/scenario.ts';
+import type { State } from '../model/state.ts';
+import type { ActiveFault, FaultContext } from './fault-context.ts';
+import type { PlannedWrite, StepWrites } from './write-points.ts';
 
 /** A value of --faults. */
 export interface FaultChoice {

@@ -1,11 +1,11 @@
 // Asks each fault for its runs at each step, and decides in which order they start.
-import type { StuckStep } from '../clean-runs/stuck-steps.js';
-import type { Expectation } from '../compare/expectation.js';
-import { kindInKey } from '../model/object-key.js';
-import type { Step } from '../model/scenario.js';
-import { crash } from './catalog/write-faults.js';
-import type { Fault, PlanContext, PlannedRun } from './fault.js';
-import { findWrites } from './write-points.js';
+import type { StuckStep } from '../clean-runs/stuck-steps.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import { kindInKey } from '../model/object-key.ts';
+import type { Step } from '../model/scenario.ts';
+import { crash } from './catalog/write-faults.ts';
+import type { Fault, PlanContext, PlannedRun } from './fault.ts';
+import { findWrites } from './write-points.ts';
 
 /** Returns the runs in the order of the steps. */
 export function planRuns(

@@ -1,8 +1,8 @@
 // Reduces a plan for --quick: one run of each class of near-duplicates, without the later steps.
-import type { Expectation } from '../compare/expectation.js';
-import type { Step } from '../model/scenario.js';
-import type { PlannedRun } from './fault.js';
-import { targetsLaterWrite } from './plan.js';
+import type { Expectation } from '../compare/expectation.ts';
+import type { Step } from '../model/scenario.ts';
+import type { PlannedRun } from './fault.ts';
+import { targetsLaterWrite } from './plan.ts';
 
 /** Returns the same runs, of which those that another run stands for have `similarRunId`. */
 export function reduceToQuickPlan(

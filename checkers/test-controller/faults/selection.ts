@@ -1,11 +1,11 @@
 // Turns --faults and --replay into the choice of runs.
-import { list, oneOf } from '../../../cluster/flags/parser/value-parsers.js';
-import { OptionError } from '../model/errors.js';
-import { cleanRunId } from '../run/settings.js';
-import { allFaults, choicesAddedBy, faultChoices } from './catalog.js';
-import { everyWrite, laterWrites, skippedWork } from './catalog/modifiers.js';
-import type { Fault, FaultChoice, PlannedRun } from './fault.js';
-import { targetsLaterWrite } from './plan.js';
+import { list, oneOf } from '../../../cluster/flags/parser/value-parsers.ts';
+import { OptionError } from '../model/errors.ts';
+import { cleanRunId } from '../run/settings.ts';
+import { allFaults, choicesAddedBy, faultChoices } from './catalog.ts';
+import { everyWrite, laterWrites, skippedWork } from './catalog/modifiers.ts';
+import type { Fault, FaultChoice, PlannedRun } from './fault.ts';
+import { targetsLaterWrite } from './plan.ts';
 
 export interface FaultSelection {
   /** The selected faults and modifiers. */

@@ -2,16 +2,16 @@
 import type {
   RequestMatch,
   RequestRecord,
-} from '../../../apiserver/apimachinery/test-control-types.js';
-import { matchesRequest } from '../../../cluster/test-controls/match.js';
-import { append } from '../../../runtime/collections/collections.js';
-import type { Expectation } from '../compare/expectation.js';
-import type { Checkpoint } from '../compare/checkpoint.js';
-import { withoutItemNames } from '../model/field-path.js';
-import { formatKey, nameInKey, namespaceInKey, type ObjectKey } from '../model/object-key.js';
-import { resourceNameOf } from '../model/request-records.js';
-import type { ObjectHistory } from '../model/snapshot.js';
-import { flatten } from '../normalize/flatten.js';
+} from '../../../apiserver/apimachinery/test-control-types.ts';
+import { matchesRequest } from '../../../cluster/test-controls/match.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import type { Checkpoint } from '../compare/checkpoint.ts';
+import { withoutItemNames } from '../model/field-path.ts';
+import { formatKey, nameInKey, namespaceInKey, type ObjectKey } from '../model/object-key.ts';
+import { resourceNameOf } from '../model/request-records.ts';
+import type { ObjectHistory } from '../model/snapshot.ts';
+import { flatten } from '../normalize/flatten.ts';
 
 /** A write is identified by its verb, resource and name, because the order of requests varies. */
 export interface WritePoint {

@@ -1,8 +1,8 @@
 // Parses --accept.
-import { didYouMean } from '../../../runtime/text/suggest.js';
-import type { AcceptRule } from '../model/acceptance.js';
-import { harmlessNoteTypes, limitNoteTypes, warningTypes } from '../model/remark-types.js';
-import { allAssumptions } from '../verdict/assumptions.js';
+import { didYouMean } from '../../../runtime/text/suggest.ts';
+import type { AcceptRule } from '../model/acceptance.ts';
+import { harmlessNoteTypes, limitNoteTypes, warningTypes } from '../model/remark-types.ts';
+import { allAssumptions } from '../verdict/assumptions.ts';
 
 /** The types of all warnings and notes. */
 const types: readonly string[] = [

@@ -1,16 +1,16 @@
 // The options of test-controller, for both the library and the command line. model/types.ts
 // documents them for the library's users.
-import { parseRelease } from '../../../apiserver/releases/release.js';
-import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
+import { parseRelease } from '../../../apiserver/releases/release.ts';
+import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.ts';
 import {
   boolean,
   durationIn,
   integerIn,
   list,
   nonEmpty,
-} from '../../../cluster/flags/parser/value-parsers.js';
-import { releaseFromEnvironment } from '../../../cluster/flags/runtime-config.js';
-import { flags } from '../../../cluster/flags/server-flags.js';
+} from '../../../cluster/flags/parser/value-parsers.ts';
+import { releaseFromEnvironment } from '../../../cluster/flags/runtime-config.ts';
+import { flags } from '../../../cluster/flags/server-flags.ts';
 import {
   aFunction,
   aSignal,
@@ -18,8 +18,8 @@ import {
   oneOfTypes,
   stringOrStrings,
   strings,
-} from '../../../runtime/options/option-validation.js';
-import { dayMs } from '../../../runtime/time/time-units.js';
+} from '../../../runtime/options/option-validation.ts';
+import { dayMs } from '../../../runtime/time/time-units.ts';
 import {
   aDuration,
   parseOptions,
@@ -28,14 +28,14 @@ import {
   type OptionNamer,
   type OptionTable,
   type ParsedOptions,
-} from '../../option-table.js';
-import { faultChoices } from '../faults/catalog.js';
-import { parseFaults, selectFaults, type FaultSelection } from '../faults/selection.js';
-import { parseExecRule, parseIgnoreRule, parsePodProgramRule } from '../model/rule-flags.js';
-import type { TestControllerOptions } from '../model/types.js';
-import { parseAcceptRules } from './accept-rules.js';
+} from '../../option-table.ts';
+import { faultChoices } from '../faults/catalog.ts';
+import { parseFaults, selectFaults, type FaultSelection } from '../faults/selection.ts';
+import { parseExecRule, parseIgnoreRule, parsePodProgramRule } from '../model/rule-flags.ts';
+import type { TestControllerOptions } from '../model/types.ts';
+import { parseAcceptRules } from './accept-rules.ts';
 
-import { UsageError, type Flag } from '../../../runtime/options/flag-parser.js';
+import { UsageError, type Flag } from '../../../runtime/options/flag-parser.ts';
 
 // Each of these also accepts the text of its flag, such as the value of an environment variable.
 const aSwitch = oneOfTypes('true or false', 'boolean', 'string');

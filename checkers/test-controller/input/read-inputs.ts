@@ -1,17 +1,17 @@
 // Reads the files that the options name, and rejects options that do not fit together.
 import { availableParallelism } from 'node:os';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { allFaults } from '../faults/catalog.js';
-import { needsRecreation } from '../faults/selection.js';
-import type { Scenario } from '../model/scenario.js';
-import { hasPortPlaceholder, webhookPortPlaceholder } from '../run/placeholders.js';
-import { defaultTimeoutMs, type Inputs } from '../run/settings.js';
-import type { ResolvedOptions } from './options.js';
-import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './read-scenario.js';
-import { findSampleConflicts, readSample, type Sample } from './samples.js';
-import { loadSetup, requireProgram } from './setup.js';
-import { inShellWithArguments, needsShell } from './shell-commands.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { allFaults } from '../faults/catalog.ts';
+import { needsRecreation } from '../faults/selection.ts';
+import type { Scenario } from '../model/scenario.ts';
+import { hasPortPlaceholder, webhookPortPlaceholder } from '../run/placeholders.ts';
+import { defaultTimeoutMs, type Inputs } from '../run/settings.ts';
+import type { ResolvedOptions } from './options.ts';
+import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './read-scenario.ts';
+import { findSampleConflicts, readSample, type Sample } from './samples.ts';
+import { loadSetup, requireProgram } from './setup.ts';
+import { inShellWithArguments, needsShell } from './shell-commands.ts';
 
 const maxDefaultParallelism = 8;
 
@@ -39,7 +39,7 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
   });
   requireProgram(command);
   if (scenario.podPrograms.length > 0) {
-    const { requirePodPrograms } = await import('../programs/requirements.js');
+    const { requirePodPrograms } = await import('../programs/requirements.ts');
     await requirePodPrograms(scenario.podPrograms);
   }
   return {

@@ -3,24 +3,24 @@
 // 2 applies b.yaml, and 3 deletes the objects of both.
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { parseGoDuration } from '../../../apiserver/apimachinery/duration.ts';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   readDocuments,
   toManifests,
   type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { validateInput } from '../../../apiserver/schema/validate-input.js';
-import { describeFailure } from '../../../client/describe-failure.js';
-import { inApplyOrder } from '../../../client/apply/apply-order.js';
-import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
-import { InputError, isString } from '../../../runtime/options/fields.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import { toPodProgramRule, type PodProgramEntry } from '../model/rule-flags.js';
-import type { Action, Scenario, Step } from '../model/scenario.js';
-import type { Sample } from './samples.js';
-import { inShell } from './shell-commands.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { validateInput } from '../../../apiserver/schema/validate-input.ts';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { inApplyOrder } from '../../../client/apply/apply-order.ts';
+import { loadSources } from '../../../cluster/server/initial-objects/manifests.ts';
+import { InputError, isString } from '../../../runtime/options/fields.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import { toPodProgramRule, type PodProgramEntry } from '../model/rule-flags.ts';
+import type { Action, Scenario, Step } from '../model/scenario.ts';
+import type { Sample } from './samples.ts';
+import { inShell } from './shell-commands.ts';
 
 const startStep = (): Step => ({
   number: 0,

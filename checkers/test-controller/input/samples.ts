@@ -2,19 +2,19 @@
 // give the controller work. A directory with a kustomization stands for what `kubectl apply -k`
 // applies, because kubebuilder projects keep alternatives and drafts beside it.
 import { join, resolve, sep } from 'node:path';
-import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
+import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   readDocuments,
   type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { append } from '../../../runtime/collections/collections.js';
-import { findManifestFiles } from '../../../runtime/files/glob.js';
-import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { findStrings } from '../../repository/files/source-files.js';
-import { findKustomizationFile, renderKustomization } from '../../repository/kustomize/program.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import type { SweepNote } from '../model/remark-types.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import { findManifestFiles } from '../../../runtime/files/glob.ts';
+import { loadSources } from '../../../cluster/server/initial-objects/manifests.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { findStrings } from '../../repository/files/source-files.ts';
+import { findKustomizationFile, renderKustomization } from '../../repository/kustomize/program.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import type { SweepNote } from '../model/remark-types.ts';
 
 export interface Sample {
   readonly path: string;

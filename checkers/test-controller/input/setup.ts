@@ -3,22 +3,22 @@
 // the user's command takes. Where the test will differ from a real installation, it returns a note
 // for the report.
 import { existsSync } from 'node:fs';
-import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { isCrd } from '../../../client/apply/apply-order.js';
-import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { findProgram, isWindows } from '../../../runtime/process/programs.js';
-import { findKustomization, renderKustomization } from '../../repository/kustomize/program.js';
-import { findUnknownKinds, standInCrd, type UnknownKind } from '../../live/unknown-kinds.js';
-import type { SweepNote } from '../model/remark-types.js';
-import { inNamespace } from '../model/scenario.js';
-import { clientConfigsOf, serviceOf } from '../model/webhooks.js';
-import { isEmulatedKind } from '../pod/certificates.js';
-import { planPod, type PodPlan } from '../pod/plan.js';
-import { probeSandbox } from '../pod/sandbox.js';
+import { getObject } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { isCrd } from '../../../client/apply/apply-order.ts';
+import { loadSources } from '../../../cluster/server/initial-objects/manifests.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { findProgram, isWindows } from '../../../runtime/process/programs.ts';
+import { findKustomization, renderKustomization } from '../../repository/kustomize/program.ts';
+import { findUnknownKinds, standInCrd, type UnknownKind } from '../../live/unknown-kinds.ts';
+import type { SweepNote } from '../model/remark-types.ts';
+import { inNamespace } from '../model/scenario.ts';
+import { clientConfigsOf, serviceOf } from '../model/webhooks.ts';
+import { isEmulatedKind } from '../pod/certificates.ts';
+import { planPod, type PodPlan } from '../pod/plan.ts';
+import { probeSandbox } from '../pod/sandbox.ts';
 
 export interface SetupOptions {
   readonly files: readonly string[];

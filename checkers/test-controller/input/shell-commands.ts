@@ -1,6 +1,6 @@
 // Turns the shell commands of a scenario and of --upgrade-from into programs with arguments. They run
 // in sh, so that one file serves every system. A Windows without sh on the PATH uses cmd.exe.
-import { findProgram, inSystemShell, isWindows } from '../../../runtime/process/programs.js';
+import { findProgram, inSystemShell, isWindows } from '../../../runtime/process/programs.ts';
 
 const lacksSh = (): boolean => isWindows && findProgram('sh') === undefined;
 

@@ -1,6 +1,6 @@
 // With --fail-on-warning or --fail-on-note, a warning or a note fails the sweep unless a rule of
 // --accept covers it. For example, `drift=ConfigMap *` covers each `drift` warning about a ConfigMap.
-import { matchesPattern } from '../../../runtime/text/wildcard.js';
+import { matchesPattern } from '../../../runtime/text/wildcard.ts';
 
 export interface AcceptRule {
   readonly type: string;

@@ -1,6 +1,6 @@
 // The ways in which a run can differ from the clean runs after a step.
-import { isMetadataPath, isStatusPath, type FieldPath } from './field-path.js';
-import type { ObjectKey } from './object-key.js';
+import { isMetadataPath, isStatusPath, type FieldPath } from './field-path.ts';
+import type { ObjectKey } from './object-key.ts';
 
 /** The object and the field that differ, without the values. */
 export interface Subject {

@@ -1,7 +1,7 @@
 // The errors that end a run or the whole sweep without a finding.
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { flagOf } from '../../option-table.js';
-import type { SweepDiagnosis, TestControllerOptions } from './types.js';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { flagOf } from '../../option-table.ts';
+import type { SweepDiagnosis, TestControllerOptions } from './types.ts';
 
 /** A run has neither passed nor failed. If it is a clean run, this ends the sweep. */
 export class InconclusiveError extends Error {

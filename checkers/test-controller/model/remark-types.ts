@@ -1,6 +1,6 @@
 // The warnings and notes that do not come from an assumption about a difference. Each type is a
 // public name, which --accept takes, and has the example that the reference shows for it.
-import type { Note } from '../../report.js';
+import type { Note } from '../../report.ts';
 
 export const warningTypes = {
   'controller-exit':

@@ -3,8 +3,8 @@
 import type {
   RequestMatch,
   RequestRecord,
-} from '../../../apiserver/apimachinery/test-control-types.js';
-import { isRejected } from '../../../cluster/test-controls/match.js';
+} from '../../../apiserver/apimachinery/test-control-types.ts';
+import { isRejected } from '../../../cluster/test-controls/match.ts';
 
 /** Returns kubectl's notation, such as `deployments.apps`. */
 export const resourceNameOf = ({ resource, group }: Pick<RequestRecord, 'resource' | 'group'>) =>

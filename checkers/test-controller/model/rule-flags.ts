@@ -2,16 +2,16 @@
 // field out of the comparison between runs, --exec gives the result of a command that the controller
 // runs in a simulated Pod, and --pod-program runs a local program in place of a container. A scenario
 // file can hold the same rules.
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.js';
-import { validateInput } from '../../../apiserver/schema/validate-input.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { InputError } from '../../../runtime/options/fields.js';
-import type { Subject } from './difference.js';
-import { listOf } from './field-path.js';
-import { kindInKey, nameInKey } from './object-key.js';
-import type { IgnoreRule, PodProgramRule } from './scenario.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { validateInput } from '../../../apiserver/schema/validate-input.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { InputError } from '../../../runtime/options/fields.ts';
+import type { Subject } from './difference.ts';
+import { listOf } from './field-path.ts';
+import { kindInKey, nameInKey } from './object-key.ts';
+import type { IgnoreRule, PodProgramRule } from './scenario.ts';
 
 /** Parses `KIND[/NAME][:FIELD]`, such as `Secret/stamp:data.at`. */
 export function parseIgnoreRule(text: string): IgnoreRule {

@@ -1,8 +1,8 @@
 // The scenario and its steps. input/read-scenario.ts builds them.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.js';
-import { matchesPattern } from '../../../runtime/text/wildcard.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { matchesPattern } from '../../../runtime/text/wildcard.ts';
 
 export type Action =
   | { readonly type: 'start' }

@@ -1,8 +1,8 @@
 // The objects of a cluster at the end of a step, before they are normalized.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { GroupKind } from '../../group-kind.js';
-import { wholeObject, type FieldPath } from './field-path.js';
-import type { ObjectKey } from './object-key.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { GroupKind } from '../../group-kind.ts';
+import { wholeObject, type FieldPath } from './field-path.ts';
+import type { ObjectKey } from './object-key.ts';
 
 /** The history of one object. An object that is deleted and created again has two, one per UID. */
 export interface ObjectHistory extends GroupKind {

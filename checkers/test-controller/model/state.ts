@@ -1,8 +1,8 @@
 // The state after one step, and the questions that comparisons ask about it.
-import type { Subject } from './difference.js';
-import type { FieldPath } from './field-path.js';
-import type { ObjectKey } from './object-key.js';
-import type { ObjectHistory } from './snapshot.js';
+import type { Subject } from './difference.ts';
+import type { FieldPath } from './field-path.ts';
+import type { ObjectKey } from './object-key.ts';
+import type { ObjectHistory } from './snapshot.ts';
 
 /** The objects that have the same kind and name, once generated names are reduced to a prefix. */
 export interface ObjectGroup {

@@ -3,8 +3,8 @@
 // One call is a "sweep". It runs the controller through the steps of a scenario, such as applying
 // and deleting a sample: first without a fault (the clean runs), and then once for each fault. A
 // finding is a run whose result differs from that of the clean runs.
-import type { CheckerReport, FailOptions, Note } from '../../report.js';
-import type { FaultName } from './fault-name.js';
+import type { CheckerReport, FailOptions, Note } from '../../report.ts';
+import type { FaultName } from './fault-name.ts';
 
 /**
  * The controller's command, and one option for each flag of `frontdesk test-controller`. A duration

@@ -3,9 +3,9 @@ import {
   getObject,
   getObjects,
   getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isCrd } from '../../../client/apply/apply-order.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { isCrd } from '../../../client/apply/apply-order.ts';
 
 export const isWebhookConfiguration = ({ apiVersion, kind }: KubeObject): boolean =>
   apiVersion.startsWith('admissionregistration.k8s.io/') && kind.endsWith('WebhookConfiguration');

@@ -1,10 +1,10 @@
 // Finds the values that the simulated cluster assigns by chance: IP addresses, Nodes and zones. A
 // controller may copy them into its own objects, so they are replaced with masks before two
 // runs are compared. For example, `primary: 10.244.0.7` becomes `primary: <address>`.
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ClusterRecorder } from '../../live/recorder.js';
-import { masks } from '../model/masks.js';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ClusterRecorder } from '../../live/recorder.ts';
+import { masks } from '../model/masks.ts';
 
 const zoneLabel = 'topology.kubernetes.io/zone';
 

@@ -6,25 +6,25 @@
 //   spec.ports[http].port  80
 //
 // Values that depend on chance, such as a Pod's Node, become masks.
-import { joinPath } from '../../../apiserver/apimachinery/json/diff.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { joinPath } from '../../../apiserver/apimachinery/json/diff.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../runtime/collections/collections.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { append } from '../../../runtime/collections/collections.ts';
 import {
   isWholeItems,
   toFieldPath,
   unnamedItem,
   wholeItemsSuffix,
   type FieldPath,
-} from '../model/field-path.js';
-import { masks } from '../model/masks.js';
-import { valueAt, type Fields } from '../model/state.js';
-import { digestLargeSchema } from './large-schema.js';
+} from '../model/field-path.ts';
+import { masks } from '../model/masks.ts';
+import { valueAt, type Fields } from '../model/state.ts';
+import { digestLargeSchema } from './large-schema.ts';
 
 type Leaf = readonly [path: string, value: string];
 

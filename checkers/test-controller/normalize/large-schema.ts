@@ -1,13 +1,13 @@
 // A CRD that embeds a Pod template has tens of thousands of fields. Many controllers write to their
 // CRDs, to inject a CA, and comparing those fields after each step would take most of a sweep's time.
 import { createHash } from 'node:crypto';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { isIgnored, type IgnoreRule } from '../model/scenario.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { isIgnored, type IgnoreRule } from '../model/scenario.ts';
 
 const maxSmallSchemaLength = 20_000;
 const digests = new WeakMap<JsonObject, string | undefined>();

@@ -1,9 +1,9 @@
 // Recognizes and releases the objects in which client-go's leader election records the leader.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { isKind } from '../../group-kind.js';
-import type { ObjectRecord } from '../../live/recorder.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { isKind } from '../../group-kind.ts';
+import type { ObjectRecord } from '../../live/recorder.ts';
 
 export const leaseKind = { group: 'coordination.k8s.io', kind: 'Lease' };
 /** Before Leases, leader election kept its record in this annotation of a ConfigMap or Endpoints. */

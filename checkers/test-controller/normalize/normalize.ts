@@ -5,17 +5,17 @@
 //   a UID                          <uid of Secret default/db>
 //   a resourceVersion              <current version of Secret default/db>
 //   a time, a Pod's IP, a Node     <time>, <address>, <node>
-import { append } from '../../../runtime/collections/collections.js';
-import { isStatusPath, toFieldPath, type FieldPath } from '../model/field-path.js';
-import { masks } from '../model/masks.js';
-import { formatKey, nameInKey, rewriteKey, type ObjectKey } from '../model/object-key.js';
-import { isIgnored, type IgnoreRule } from '../model/scenario.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import type { ObjectGroup, State } from '../model/state.js';
-import { flatten } from './flatten.js';
-import { mayIgnorePartOfSchema } from './large-schema.js';
-import { versionPattern } from './recorded-versions.js';
-import { withSecretDigests } from './secret-data.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import { isStatusPath, toFieldPath, type FieldPath } from '../model/field-path.ts';
+import { masks } from '../model/masks.ts';
+import { formatKey, nameInKey, rewriteKey, type ObjectKey } from '../model/object-key.ts';
+import { isIgnored, type IgnoreRule } from '../model/scenario.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import type { ObjectGroup, State } from '../model/state.ts';
+import { flatten } from './flatten.ts';
+import { mayIgnorePartOfSchema } from './large-schema.ts';
+import { versionPattern } from './recorded-versions.ts';
+import { withSecretDigests } from './secret-data.ts';
 import {
   assignablePattern,
   replaceCurrentTimes,
@@ -23,8 +23,8 @@ import {
   uidPattern,
   type Constants,
   type TimeContext,
-} from './varying-text.js';
-import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
+} from './varying-text.ts';
+import { escapeRegExp } from '../../../runtime/text/escape-regexp.ts';
 
 export interface NormalizeOptions {
   readonly ignore: readonly IgnoreRule[];

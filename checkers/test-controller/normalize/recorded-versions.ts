@@ -3,13 +3,13 @@
 // compared by what it refers to, such as "the current version of Secret default/db". This file
 // finds that target.
 import { randomInt } from 'node:crypto';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ObjectRecord } from '../../live/recorder.js';
-import { isMetadataPath, isOwnLabel, isStatusPath, type FieldPath } from '../model/field-path.js';
-import type { VersionTarget } from '../model/snapshot.js';
-import { changedPaths, flatten } from './flatten.js';
-import { secretTextsOf } from './secret-data.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ObjectRecord } from '../../live/recorder.ts';
+import { isMetadataPath, isOwnLabel, isStatusPath, type FieldPath } from '../model/field-path.ts';
+import type { VersionTarget } from '../model/snapshot.ts';
+import { changedPaths, flatten } from './flatten.ts';
+import { secretTextsOf } from './secret-data.ts';
 
 /**
  * The cluster of each run starts at its own revision with seven digits. A resourceVersion is then

@@ -2,9 +2,9 @@
 // value is decoded and normalized first, so `expires=2026-01-02T10:00:00Z` is hashed as
 // `expires=<time>`, and a time inside a Secret is ignored as in any other field.
 import { createHash } from 'node:crypto';
-import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { masksIn } from '../model/masks.js';
+import { getObject } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { masksIn } from '../model/masks.ts';
 
 export const isSecretObject = ({ apiVersion, kind }: KubeObject): boolean =>
   apiVersion === 'v1' && kind === 'Secret';

@@ -1,17 +1,17 @@
 // Takes a snapshot from the recorded writes. Objects that the user ignores and the locks of leader
 // election are left out.
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { isKind, type GroupKind } from '../../group-kind.js';
-import type { ClusterRecorder, ObjectRecord, ObjectWrite } from '../../live/recorder.js';
-import { wholeObject, type FieldPath } from '../model/field-path.js';
-import type { ObjectKey } from '../model/object-key.js';
-import { isIgnored, stepUser, type IgnoreRule } from '../model/scenario.js';
-import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { findAssignedValues } from './assigned-values.js';
-import { changedPaths, flatten } from './flatten.js';
-import { mayIgnorePartOfSchema } from './large-schema.js';
-import { isLock } from './leader-lock.js';
-import { findRecordedVersions } from './recorded-versions.js';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import { isKind, type GroupKind } from '../../group-kind.ts';
+import type { ClusterRecorder, ObjectRecord, ObjectWrite } from '../../live/recorder.ts';
+import { wholeObject, type FieldPath } from '../model/field-path.ts';
+import type { ObjectKey } from '../model/object-key.ts';
+import { isIgnored, stepUser, type IgnoreRule } from '../model/scenario.ts';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.ts';
+import { findAssignedValues } from './assigned-values.ts';
+import { changedPaths, flatten } from './flatten.ts';
+import { mayIgnorePartOfSchema } from './large-schema.ts';
+import { isLock } from './leader-lock.ts';
+import { findRecordedVersions } from './recorded-versions.ts';
 
 export interface SnapshotOptions {
   readonly controllerUser: string;

@@ -2,10 +2,10 @@
 // addresses and Nodes that the simulated cluster assigns. They are replaced before the runs are
 // compared. A value that the user's test scenario itself contains, such as a fixed date in a
 // manifest, is a "constant" and is kept, however much it looks like one of these.
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { dayMs } from '../../../runtime/time/time-units.js';
-import type { Step } from '../model/scenario.js';
-import { secretTextsOf } from './secret-data.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { dayMs } from '../../../runtime/time/time-units.ts';
+import type { Step } from '../model/scenario.ts';
+import { secretTextsOf } from './secret-data.ts';
 
 export const uidPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 /**

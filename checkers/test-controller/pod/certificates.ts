@@ -4,24 +4,24 @@
 // (https://cert-manager.io/docs/concepts/ca-injector).
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   getObject,
   getOrCreateObject,
   getString,
   getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   createCa,
   isSupportedUsage,
   signPublicKey,
   type KeyPair,
-} from '../../../apiserver/pki/certificates.js';
-import { validity } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { clientConfigsOf } from '../model/webhooks.js';
+} from '../../../apiserver/pki/certificates.ts';
+import { validity } from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { clientConfigsOf } from '../model/webhooks.ts';
 
 const caName = 'frontdesk-cert-manager';
 const validDays = 90;

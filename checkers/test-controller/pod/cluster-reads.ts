@@ -1,14 +1,14 @@
 // Reads from the API server what a kubelet would read before it starts a container: the Pod, its
 // Secrets and ConfigMaps, ServiceAccount tokens and the variables for Services. With --as-pod, the
 // user's command runs in place of that container, and needs the same inputs.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { controllerOf, type Objects, type Pod } from '../../../apiserver/kinds/objects.js';
-import { OptionError } from '../model/errors.js';
-import type { DataReader } from './container.js';
-import type { PodPlan } from './plan.js';
-import type { Address } from './relay.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { controllerOf, type Objects, type Pod } from '../../../apiserver/kinds/objects.ts';
+import { OptionError } from '../model/errors.ts';
+import type { DataReader } from './container.ts';
+import type { PodPlan } from './plan.ts';
+import type { Address } from './relay.ts';
 
 /** About 68 years. */
 const tokenLifetimeSeconds = 2 ** 31 - 1;

@@ -2,11 +2,11 @@
 // command runs in place of the container, and gets them. For example, if the container runs
 // `/manager --leader-elect`, the command `./bin/manager` becomes `./bin/manager --leader-elect`.
 import { posix } from 'node:path';
-import { parseQuantity } from '../../../apiserver/apimachinery/quantity.js';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { expand, readField } from '../../../simulation/behaviors/environment.js';
-import { OptionError } from '../model/errors.js';
-import { isReservedVariable, isShellScript, type Container } from './pod-spec.js';
+import { parseQuantity } from '../../../apiserver/apimachinery/quantity.ts';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import { expand, readField } from '../../../simulation/behaviors/environment.ts';
+import { OptionError } from '../model/errors.ts';
+import { isReservedVariable, isShellScript, type Container } from './pod-spec.ts';
 
 /** The values of a Secret or ConfigMap by key, or undefined if it does not exist. */
 export type DataReader = (

@@ -3,10 +3,10 @@
 // server, and those to the controller's webhooks.
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { bundlePath } from '../../../apiserver/paths.js';
-import { startRelay, type Relay } from './relay.js';
-import type { SandboxInput } from './sandbox-main.js';
-import { sandboxCommand, type Mount, type SandboxNetwork } from './sandbox.js';
+import { bundlePath } from '../../../apiserver/paths.ts';
+import { startRelay, type Relay } from './relay.ts';
+import type { SandboxInput } from './sandbox-main.ts';
+import { sandboxCommand, type Mount, type SandboxNetwork } from './sandbox.ts';
 
 /** The directory of the relays' sockets, relative to the run's directory, and in the sandbox. */
 const sockets = { source: 'sockets', target: '/run/frontdesk' };

@@ -2,15 +2,15 @@
 // a sandbox with that container's mounts. This file lists what the command does not get although
 // the container would, such as `the preStop hook does not run`. Each line becomes a note in the
 // report.
-import { findOmittedFlags } from './container.js';
+import { findOmittedFlags } from './container.ts';
 import {
   isFromApi,
   isReservedVariable,
   isShellScript,
   type Container,
   type PodSpec,
-} from './pod-spec.js';
-import { explainUnmountable, type Sandbox } from './sandbox.js';
+} from './pod-spec.ts';
+import { explainUnmountable, type Sandbox } from './sandbox.ts';
 
 /** The container that the command stands in for. */
 export interface Target {

@@ -1,6 +1,6 @@
 // Reads the counters that Linux keeps for each network namespace.
 import { readFileSync } from 'node:fs';
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
 
 /** Returns a counter of the process's namespace, or 0 if the process has exited. */
 export function readNetworkCounter(pid: number, protocol: string, name: string): number {

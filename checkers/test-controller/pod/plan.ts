@@ -4,17 +4,17 @@
 // is the container `manager`.
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Objects } from '../../../apiserver/kinds/objects.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { OptionError } from '../model/errors.js';
-import type { SweepNote } from '../model/remark-types.js';
-import { clientConfigsOf } from '../model/webhooks.js';
-import { findCertificateLimits } from './certificates.js';
-import { findInitHints, findLimits } from './limits.js';
-import { isFromApi, type Container, type PodSpec } from './pod-spec.js';
-import type { Sandbox } from './sandbox.js';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Objects } from '../../../apiserver/kinds/objects.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { OptionError } from '../model/errors.ts';
+import type { SweepNote } from '../model/remark-types.ts';
+import { clientConfigsOf } from '../model/webhooks.ts';
+import { findCertificateLimits } from './certificates.ts';
+import { findInitHints, findLimits } from './limits.ts';
+import { isFromApi, type Container, type PodSpec } from './pod-spec.ts';
+import type { Sandbox } from './sandbox.ts';
 
 export interface PodPlan {
   readonly namespace: string;

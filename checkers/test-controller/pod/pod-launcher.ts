@@ -7,20 +7,20 @@
 // paths in its arguments and variables are changed to where the volumes' files are.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { CheckedCluster } from '../../live/checked-cluster.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import type { CheckedCluster } from '../../live/checked-cluster.ts';
 import {
   createDataReader,
   findPod,
   readServiceVariables,
   createTokenIssuer,
-} from './cluster-reads.js';
-import { containerArguments, resolveVariables, withoutFlags } from './container.js';
-import type { PodPlan } from './plan.js';
-import type { Container } from './pod-spec.js';
-import type { ControllerSandbox } from './controller-sandbox.js';
-import { explainUnmountable, type Mount } from './sandbox.js';
-import { rootOf, Volumes } from './volumes.js';
+} from './cluster-reads.ts';
+import { containerArguments, resolveVariables, withoutFlags } from './container.ts';
+import type { PodPlan } from './plan.ts';
+import type { Container } from './pod-spec.ts';
+import type { ControllerSandbox } from './controller-sandbox.ts';
+import { explainUnmountable, type Mount } from './sandbox.ts';
+import { rootOf, Volumes } from './volumes.ts';
 
 /** The variables and arguments that the manifest gives the command. */
 export interface ContainerInput {

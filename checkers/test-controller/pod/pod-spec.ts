@@ -1,6 +1,6 @@
 // Types and small rules about a Pod's spec, for --as-pod. That flag runs the user's command on this
 // machine in place of a container, with the container's variables, arguments and volumes.
-import type { Pod } from '../../../apiserver/kinds/objects.js';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
 
 export type PodSpec = Pod['spec'];
 export type Container = PodSpec['containers'][number];

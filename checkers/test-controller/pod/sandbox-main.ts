@@ -7,9 +7,9 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.js';
-import { restoreNodeVariables } from './node-variables.js';
-import { startRelay } from './relay.js';
+import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.ts';
+import { restoreNodeVariables } from './node-variables.ts';
+import { startRelay } from './relay.ts';
 
 export interface SandboxInput {
   /** The API server's port, which is the same inside and outside. */

@@ -9,9 +9,9 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, type Dirent } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
-import { findProgram } from '../../../runtime/process/programs.js';
-import { Command } from '../../command.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
+import { findProgram } from '../../../runtime/process/programs.ts';
+import { Command } from '../../command.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
 
 export type Sandbox =
   | { readonly isAvailable: true }

@@ -19,12 +19,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { isWindows } from '../../../runtime/process/programs.js';
-import { OptionError } from '../model/errors.js';
-import { readDownward, readRequired, type PodContext } from './container.js';
-import { isFromApi, type Volume } from './pod-spec.js';
-import type { Mount } from './sandbox.js';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import { isWindows } from '../../../runtime/process/programs.ts';
+import { OptionError } from '../model/errors.ts';
+import { readDownward, readRequired, type PodContext } from './container.ts';
+import { isFromApi, type Volume } from './pod-spec.ts';
+import type { Mount } from './sandbox.ts';
 
 /** One part of a projected volume, such as a Secret or a ServiceAccount token. */
 type Projection = NonNullable<NonNullable<Volume['projected']>['sources']>[number];

@@ -1,16 +1,16 @@
 // One run of a container, from its start to its exit. It records what the simulated kubelet needs for
 // the Pod's status. A restart of the container gets a new `ContainerProcess`.
-import type { Clock } from '../../../runtime/time/clock.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
 import type {
   Run as ContainerRun,
   RunEvent,
   TimedLine,
-} from '../../../simulation/behaviors/container-plan.js';
-import { Command, listChildren } from '../../command.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readNetworkCounter } from '../pod/network-counter.js';
-import type { ProgramLaunch } from './launch.js';
-import { runProbes, type ProbeKind, type ProberDeps } from './prober.js';
+} from '../../../simulation/behaviors/container-plan.ts';
+import { Command, listChildren } from '../../command.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { readNetworkCounter } from '../pod/network-counter.ts';
+import type { ProgramLaunch } from './launch.ts';
+import { runProbes, type ProbeKind, type ProberDeps } from './prober.ts';
 
 export interface ProcessDeps extends Pick<ProberDeps, 'container' | 'podIp' | 'send'> {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 // Quotes the programs of a run's Pods, for the progress and for a finding.
-import type { ContainerProcess } from './container-process.js';
-import type { RunningPod } from './running-pod.js';
+import type { ContainerProcess } from './container-process.ts';
+import type { RunningPod } from './running-pod.ts';
 
 /** A program that has exited or is not ready. */
 export interface ProgramFailure {

@@ -1,5 +1,5 @@
 // Answers DNS queries for IPv4 addresses. RFC 1035, section 4.1, defines the format.
-import type { DnsRecords } from './network-protocol.js';
+import type { DnsRecords } from './network-protocol.ts';
 
 const headerLength = 12;
 const typeA = 1;

@@ -2,29 +2,29 @@
 // volumes come from the same code as those of --as-pod.
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
-import type { PodProgramRule } from '../model/scenario.js';
-import { createDataReader, createTokenIssuer, readServiceVariables } from '../pod/cluster-reads.js';
-import { resolveVariables } from '../pod/container.js';
-import { relocate } from '../pod/pod-launcher.js';
-import type { Container } from '../pod/pod-spec.js';
-import type { Address } from '../pod/relay.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import type { Objects, Pod } from '../../../apiserver/kinds/objects.ts';
+import type { PodProgramRule } from '../model/scenario.ts';
+import { createDataReader, createTokenIssuer, readServiceVariables } from '../pod/cluster-reads.ts';
+import { resolveVariables } from '../pod/container.ts';
+import { relocate } from '../pod/pod-launcher.ts';
+import type { Container } from '../pod/pod-spec.ts';
+import type { Address } from '../pod/relay.ts';
 import {
   contains,
   explainUnmountable,
   sandboxCommand,
   type Mount,
   type SandboxNetwork,
-} from '../pod/sandbox.js';
-import { Volumes } from '../pod/volumes.js';
+} from '../pod/sandbox.ts';
+import { Volumes } from '../pod/volumes.ts';
 import {
   argumentsOf,
   findFileNamedBy,
   listPathsOf,
   locateProgram,
   programNameOf,
-} from './rules.js';
+} from './rules.ts';
 
 export interface LaunchContext {
   readonly rule: PodProgramRule;

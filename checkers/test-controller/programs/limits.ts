@@ -1,11 +1,11 @@
 // Lists what stays simulated in a Pod whose container runs a program. Each line becomes a note. It
 // names containers and not Pods, so that all replicas and all runs share one note.
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { findDnsLimits } from '../pod/limits.js';
-import { isFromApi, isReservedVariable, type Container } from '../pod/pod-spec.js';
-import { explainUnmountable } from '../pod/sandbox.js';
-import { listPathsOf } from './rules.js';
-import type { MatchedContainer } from './running-pod.js';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import { findDnsLimits } from '../pod/limits.ts';
+import { isFromApi, isReservedVariable, type Container } from '../pod/pod-spec.ts';
+import { explainUnmountable } from '../pod/sandbox.ts';
+import { listPathsOf } from './rules.ts';
+import type { MatchedContainer } from './running-pod.ts';
 
 const probeFields = ['startupProbe', 'readinessProbe', 'livenessProbe'] as const;
 

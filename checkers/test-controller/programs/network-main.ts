@@ -6,18 +6,18 @@
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { startRelay, type Relay } from '../pod/relay.js';
-import { answerQuery } from './dns.js';
+import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { startRelay, type Relay } from '../pod/relay.ts';
+import { answerQuery } from './dns.ts';
 import {
   bridgeIp,
   type DnsRecords,
   type NetworkRequest,
   type NetworkResponse,
   type Route,
-} from './network-protocol.js';
-import { sendProbe } from './send-probe.js';
+} from './network-protocol.ts';
+import { sendProbe } from './send-probe.ts';
 
 const dnsPort = 53;
 

@@ -1,6 +1,6 @@
 // The messages between `PodNetwork` and network-main.ts, and the addresses that both know.
 import type { NetConnectOpts } from 'node:net';
-import type { Address } from '../pod/relay.js';
+import type { Address } from '../pod/relay.ts';
 
 /** No Service, Node, load balancer or Pod of the simulation has these addresses. */
 export const bridgeIp = '10.125.0.1';

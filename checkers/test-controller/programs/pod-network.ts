@@ -4,9 +4,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundlePath } from '../../../apiserver/paths.js';
-import { Command } from '../../command.js';
-import type { Mount, SandboxNetwork } from '../pod/sandbox.js';
+import { bundlePath } from '../../../apiserver/paths.ts';
+import { Command } from '../../command.ts';
+import type { Mount, SandboxNetwork } from '../pod/sandbox.ts';
 import {
   bridgeIp,
   clusterDomain,
@@ -14,7 +14,7 @@ import {
   type NetworkResponse,
   type ProbeRequest,
   type ServiceTable,
-} from './network-protocol.js';
+} from './network-protocol.ts';
 
 /** Debian has `ip` in /usr/sbin, which only root has in PATH. */
 export const networkToolsEnv = (): NodeJS.ProcessEnv => ({

@@ -1,29 +1,29 @@
 // Implements --pod-program for one run. It is the container runtime of the simulated kubelet: after
 // each write that concerns it, it brings the network and the processes in line with the API objects.
 import assert from 'node:assert/strict';
-import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import type { RealContainer } from '../../../simulation/behaviors/container-plan.js';
-import type { CheckedCluster } from '../../live/checked-cluster.js';
-import { InconclusiveError } from '../model/errors.js';
-import type { PodProgramRule } from '../model/scenario.js';
-import type { PodPlan } from '../pod/plan.js';
-import type { Container } from '../pod/pod-spec.js';
-import { pendingRun, type ContainerProcess } from './container-process.js';
+import type { Objects, Pod } from '../../../apiserver/kinds/objects.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import type { RealContainer } from '../../../simulation/behaviors/container-plan.ts';
+import type { CheckedCluster } from '../../live/checked-cluster.ts';
+import { InconclusiveError } from '../model/errors.ts';
+import type { PodProgramRule } from '../model/scenario.ts';
+import type { PodPlan } from '../pod/plan.ts';
+import type { Container } from '../pod/pod-spec.ts';
+import { pendingRun, type ContainerProcess } from './container-process.ts';
 import {
   excerptLogs,
   listFailures,
   listOutputs,
   type ProgramFailure,
   type ProgramOutput,
-} from './describe-processes.js';
-import { findProgramLimits } from './limits.js';
-import { controllerIp } from './network-protocol.js';
-import { PodNetwork, type Host } from './pod-network.js';
-import { isControllerContainer, matchesContainer } from './rules.js';
-import { RunningPod, type MatchedContainer, type RunningPodDeps } from './running-pod.js';
-import { buildServiceTable, isApiService } from './service-table.js';
+} from './describe-processes.ts';
+import { findProgramLimits } from './limits.ts';
+import { controllerIp } from './network-protocol.ts';
+import { PodNetwork, type Host } from './pod-network.ts';
+import { isControllerContainer, matchesContainer } from './rules.ts';
+import { RunningPod, type MatchedContainer, type RunningPodDeps } from './running-pod.ts';
+import { buildServiceTable, isApiService } from './service-table.ts';
 
 export interface PodProgramsOptions {
   readonly rules: readonly PodProgramRule[];

@@ -3,9 +3,9 @@
 // A step ends after a few quiet seconds, so a Pod must become ready as soon as its program is. A
 // probe that is not passing is therefore repeated quickly, and only the liveness probe waits for its
 // `initialDelaySeconds`. A probe still has to fail for as long as its spec says before that counts.
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import type { Container } from '../pod/pod-spec.js';
-import type { ProbeRequest } from './network-protocol.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import type { Container } from '../pod/pod-spec.ts';
+import type { ProbeRequest } from './network-protocol.ts';
 
 type Probe = NonNullable<Container['readinessProbe']>;
 export type ProbeKind = 'Startup' | 'Readiness' | 'Liveness';

@@ -1,14 +1,14 @@
 // Checks before the first run that this machine can run the programs of --pod-program.
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { findProgram } from '../../../runtime/process/programs.js';
-import { Command } from '../../command.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { OptionError } from '../model/errors.js';
-import type { PodProgramRule } from '../model/scenario.js';
-import { probeSandbox } from '../pod/sandbox.js';
-import { bridgeScript, networkToolsEnv, unshareCommand } from './pod-network.js';
-import { locateProgram, programNameOf } from './rules.js';
+import { findProgram } from '../../../runtime/process/programs.ts';
+import { Command } from '../../command.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { OptionError } from '../model/errors.ts';
+import type { PodProgramRule } from '../model/scenario.ts';
+import { probeSandbox } from '../pod/sandbox.ts';
+import { bridgeScript, networkToolsEnv, unshareCommand } from './pod-network.ts';
+import { locateProgram, programNameOf } from './rules.ts';
 
 /** The Debian package of each program that the network and the sandboxes need. */
 const packages = {

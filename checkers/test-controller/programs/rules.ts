@@ -1,13 +1,13 @@
 // Applies the rules of --pod-program: which one a container matches, and what it then runs.
 import { statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import { controllerOf, type Pod } from '../../../apiserver/kinds/objects.js';
-import { findProgram } from '../../../runtime/process/programs.js';
-import { matchesPattern } from '../../../runtime/text/wildcard.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { PodProgramRule } from '../model/scenario.js';
-import type { PodPlan } from '../pod/plan.js';
-import type { Container } from '../pod/pod-spec.js';
+import { controllerOf, type Pod } from '../../../apiserver/kinds/objects.ts';
+import { findProgram } from '../../../runtime/process/programs.ts';
+import { matchesPattern } from '../../../runtime/text/wildcard.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import type { PodProgramRule } from '../model/scenario.ts';
+import type { PodPlan } from '../pod/plan.ts';
+import type { Container } from '../pod/pod-spec.ts';
 
 export const matchesContainer = (
   { match }: PodProgramRule,

@@ -1,19 +1,19 @@
 // The network namespace and the processes of one Pod. It follows the status that the simulated
 // kubelet has written: each container that is running there, and has a rule, gets one process.
 import { join } from 'node:path';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { isPodFinished, isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { Simulation } from '../../../simulation/simulation.js';
-import { OptionError } from '../model/errors.js';
-import type { PodProgramRule } from '../model/scenario.js';
-import { MissingDataError } from '../pod/container.js';
-import type { Container } from '../pod/pod-spec.js';
-import type { Address } from '../pod/relay.js';
-import { ContainerProcess } from './container-process.js';
-import { prepareLaunch } from './launch.js';
-import type { Host, PodNetwork } from './pod-network.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { isPodFinished, isTerminating, type Pod } from '../../../apiserver/kinds/objects.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { Simulation } from '../../../simulation/simulation.ts';
+import { OptionError } from '../model/errors.ts';
+import type { PodProgramRule } from '../model/scenario.ts';
+import { MissingDataError } from '../pod/container.ts';
+import type { Container } from '../pod/pod-spec.ts';
+import type { Address } from '../pod/relay.ts';
+import { ContainerProcess } from './container-process.ts';
+import { prepareLaunch } from './launch.ts';
+import type { Host, PodNetwork } from './pod-network.ts';
 
 export interface RunningPodDeps {
   readonly network: PodNetwork;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { get as httpGet, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect, isIPv6 } from 'node:net';
-import type { ProbeRequest } from './network-protocol.js';
+import type { ProbeRequest } from './network-protocol.ts';
 
 const redirectCodes = [301, 302, 303, 307, 308];
 const maxRedirects = 10;

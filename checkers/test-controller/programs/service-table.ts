@@ -1,10 +1,10 @@
 // Derives what CoreDNS and kube-proxy would serve from the cluster's Services, EndpointSlices and Pods.
 // The names follow https://kubernetes.io/docs/concepts/services-networking/dns-pod-service.
 import { isIPv4 } from 'node:net';
-import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
-import { append } from '../../../runtime/collections/collections.js';
-import { apiSocketPath } from '../pod/controller-sandbox.js';
-import { clusterDomain, type Route, type ServiceTable } from './network-protocol.js';
+import type { Objects, Pod } from '../../../apiserver/kinds/objects.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import { apiSocketPath } from '../pod/controller-sandbox.ts';
+import { clusterDomain, type Route, type ServiceTable } from './network-protocol.ts';
 
 type Service = Objects['Service'];
 type EndpointSlice = Objects['EndpointSlice'];

@@ -1,24 +1,24 @@
 // Builds the "Checked" and "Not checked" sections of the report. The first lists the faults that
 // were applied, as in `create Secret default/db in step 1: crash, lost-response`. Whatever the
 // comparison leaves out has a line in the second: ignored fields, varying fields and masked values.
-import { append } from '../../../runtime/collections/collections.js';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { canSeeBusyProcesses } from '../../command.js';
-import type { Coverage } from '../../report.js';
-import type { Expectation } from '../compare/expectation.js';
-import { findVaryingFields } from '../compare/compare.js';
-import { choicesAddedBy } from '../faults/catalog.js';
-import type { PlannedRun } from '../faults/fault.js';
-import type { FaultSelection } from '../faults/selection.js';
-import { findWrites } from '../faults/write-points.js';
-import type { Subject } from '../model/difference.js';
-import { isServerTime, isWholeItems, wholeObject, type FieldPath } from '../model/field-path.js';
-import { maskDescriptions, masks } from '../model/masks.js';
-import type { ObjectKey } from '../model/object-key.js';
-import { formatIgnoreRule } from '../model/rule-flags.js';
-import { describeStep, type Scenario, type Step } from '../model/scenario.js';
-import type { ObjectGroup } from '../model/state.js';
-import type { SweepRun } from '../model/types.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { canSeeBusyProcesses } from '../../command.ts';
+import type { Coverage } from '../../report.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import { findVaryingFields } from '../compare/compare.ts';
+import { choicesAddedBy } from '../faults/catalog.ts';
+import type { PlannedRun } from '../faults/fault.ts';
+import type { FaultSelection } from '../faults/selection.ts';
+import { findWrites } from '../faults/write-points.ts';
+import type { Subject } from '../model/difference.ts';
+import { isServerTime, isWholeItems, wholeObject, type FieldPath } from '../model/field-path.ts';
+import { maskDescriptions, masks } from '../model/masks.ts';
+import type { ObjectKey } from '../model/object-key.ts';
+import { formatIgnoreRule } from '../model/rule-flags.ts';
+import { describeStep, type Scenario, type Step } from '../model/scenario.ts';
+import type { ObjectGroup } from '../model/state.ts';
+import type { SweepRun } from '../model/types.ts';
 
 export interface CoverageInput {
   readonly expectation: Expectation;

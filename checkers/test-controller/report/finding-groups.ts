@@ -3,9 +3,9 @@
 // a crash does so after a lost response too, and both findings name the same field of the same Secret.
 //
 // A report prints only the first finding of a group, so that one must show all the harm of the others.
-import { harmRankOf, type Difference } from '../model/difference.js';
-import { isOutcomePath, isStatusPath } from '../model/field-path.js';
-import type { ControllerFindingType } from '../model/types.js';
+import { harmRankOf, type Difference } from '../model/difference.ts';
+import { isOutcomePath, isStatusPath } from '../model/field-path.ts';
+import type { ControllerFindingType } from '../model/types.ts';
 
 /** A difference, the permission that a denied request lacks, or an object with a stuck finalizer. */
 type Harm = Difference | Readonly<{ type?: undefined; object: string }>;

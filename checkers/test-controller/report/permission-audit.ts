@@ -1,11 +1,11 @@
 // Turns the requests of all runs into findings about the RBAC rules of the controller's
 // ServiceAccount, and into the list of its unused permissions.
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { collectEvidence } from '../run/evidence.js';
-import { judgeDenial, PermissionUse } from '../run/permissions.js';
-import type { Run } from '../run/run.js';
-import type { ServiceAccountRef } from '../run/settings.js';
-import type { Results } from './results.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { collectEvidence } from '../run/evidence.ts';
+import { judgeDenial, PermissionUse } from '../run/permissions.ts';
+import type { Run } from '../run/run.ts';
+import type { ServiceAccountRef } from '../run/settings.ts';
+import type { Results } from './results.ts';
 
 export class PermissionAudit {
   readonly #account: ServiceAccountRef;

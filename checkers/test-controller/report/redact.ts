@@ -1,7 +1,7 @@
 // Removes the values of Secrets from the report, and so from each of its formats.
-import { isString } from '../../../runtime/options/fields.js';
-import type { KnownSecrets } from '../../repository/secrets/known-secrets.js';
-import type { TestControllerReport } from '../model/types.js';
+import { isString } from '../../../runtime/options/fields.ts';
+import type { KnownSecrets } from '../../repository/secrets/known-secrets.ts';
+import type { TestControllerReport } from '../model/types.ts';
 
 /**
  * The fields that scripts match, or that users copy into a shell. They hold only names, and the

@@ -1,9 +1,9 @@
 // The text of docs/reference/controller-faults.md, which scripts/controller-reference.mjs writes.
-import { allFaults, choicesAddedBy } from '../faults/catalog.js';
-import type { FaultChoice } from '../faults/fault.js';
-import { harmlessNoteTypes, limitNoteTypes, warningTypes } from '../model/remark-types.js';
-import type { ControllerFindingType } from '../model/types.js';
-import { allAssumptions } from '../verdict/assumptions.js';
+import { allFaults, choicesAddedBy } from '../faults/catalog.ts';
+import type { FaultChoice } from '../faults/fault.ts';
+import { harmlessNoteTypes, limitNoteTypes, warningTypes } from '../model/remark-types.ts';
+import type { ControllerFindingType } from '../model/types.ts';
+import { allAssumptions } from '../verdict/assumptions.ts';
 
 type Row = Readonly<{ name: string; summary: string }>;
 

@@ -1,10 +1,10 @@
 // Builds the shell command that repeats one run of test-controller, which a report prints below
 // each finding. It is the user's own command with `--replay ID` added, such as `--replay
 // 2/restart`. It keeps the user's spelling of each argument, so that the user recognizes it.
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { flagOf, textsOf, type Option } from '../../option-table.js';
-import { isSwitch, optionTable, type ResolvedOptions } from '../input/options.js';
-import type { TestControllerOptions } from '../model/types.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { flagOf, textsOf, type Option } from '../../option-table.ts';
+import { isSwitch, optionTable, type ResolvedOptions } from '../input/options.ts';
+import type { TestControllerOptions } from '../model/types.ts';
 
 export interface Invocation {
   readonly options: ResolvedOptions;

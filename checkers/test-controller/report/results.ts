@@ -1,24 +1,24 @@
 // Collects what all runs have shown, for the report. A warning or a note is marked as `ignored` if
 // --accept covers it.
-import { causesFailure, type FailOptions, type Note } from '../../report.js';
-import type { PlannedRun } from '../faults/fault.js';
-import { isAccepted, type AcceptRule } from '../model/acceptance.js';
-import { messagesOf, type Subject } from '../model/difference.js';
-import type { SweepNote } from '../model/remark-types.js';
-import { describeStep } from '../model/scenario.js';
+import { causesFailure, type FailOptions, type Note } from '../../report.ts';
+import type { PlannedRun } from '../faults/fault.ts';
+import { isAccepted, type AcceptRule } from '../model/acceptance.ts';
+import { messagesOf, type Subject } from '../model/difference.ts';
+import type { SweepNote } from '../model/remark-types.ts';
+import { describeStep } from '../model/scenario.ts';
 import type {
   ControllerFinding,
   ControllerNote,
   ControllerWarning,
   SweepRun,
-} from '../model/types.js';
-import type { Exit } from '../run/controller-process.js';
-import { findLastError } from '../run/evidence.js';
-import { cleanRunId } from '../run/settings.js';
-import type { DowngradedDifference } from '../verdict/assumptions.js';
-import { resultIfOmitted, type RunResult } from '../verdict/confirmation.js';
-import { hasTimedOut, type Suspicion } from '../verdict/deviation.js';
-import { groupByHarm, type Symptom } from './finding-groups.js';
+} from '../model/types.ts';
+import type { Exit } from '../run/controller-process.ts';
+import { findLastError } from '../run/evidence.ts';
+import { cleanRunId } from '../run/settings.ts';
+import type { DowngradedDifference } from '../verdict/assumptions.ts';
+import { resultIfOmitted, type RunResult } from '../verdict/confirmation.ts';
+import { hasTimedOut, type Suspicion } from '../verdict/deviation.ts';
+import { groupByHarm, type Symptom } from './finding-groups.ts';
 
 const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;

@@ -1,15 +1,15 @@
 // Assembles the report at the end of a sweep. It adds the notes that concern no single run, and
 // decides whether the sweep has passed, has failed, or is inconclusive.
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import type { Coverage } from '../../report.js';
-import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.js';
-import { toStuckNote, withDistinctCauses, type StuckStep } from '../clean-runs/stuck-steps.js';
-import type { Expectation } from '../compare/expectation.js';
-import type { PlannedRun } from '../faults/fault.js';
-import type { SweepDiagnosis, TestControllerReport } from '../model/types.js';
-import type { Inputs } from '../run/settings.js';
-import { describeCoverage, type CoverageInput } from './coverage.js';
-import type { Results } from './results.js';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import type { Coverage } from '../../report.ts';
+import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.ts';
+import { toStuckNote, withDistinctCauses, type StuckStep } from '../clean-runs/stuck-steps.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import type { PlannedRun } from '../faults/fault.ts';
+import type { SweepDiagnosis, TestControllerReport } from '../model/types.ts';
+import type { Inputs } from '../run/settings.ts';
+import { describeCoverage, type CoverageInput } from './coverage.ts';
+import type { Results } from './results.ts';
 
 interface ReportInput extends Pick<CoverageInput, 'scenario' | 'selection'> {
   readonly plan: readonly PlannedRun[];

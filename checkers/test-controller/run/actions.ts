@@ -1,29 +1,29 @@
 // Performs one step of the user's test scenario: it applies, patches or deletes manifests, runs a
 // command, or advances the cluster's clock. It also checks the step's wait conditions. Each is a
 // partial manifest that the live object must match, such as one with `status: {phase: Ready}`.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { joinPath } from '../../../apiserver/apimachinery/json/diff.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { joinPath } from '../../../apiserver/apimachinery/json/diff.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { withoutNulls } from '../../../client/apply/apply-object.js';
-import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
-import { describeFailure } from '../../../client/describe-failure.js';
-import { isCrd } from '../../../client/apply/apply-order.js';
-import { Command } from '../../command.js';
-import type { Difference } from '../model/difference.js';
-import { InconclusiveError } from '../model/errors.js';
-import { unnamedItem } from '../model/field-path.js';
-import { formatKey } from '../model/object-key.js';
-import { inNamespace, type Action, type Step, type WaitCondition } from '../model/scenario.js';
-import { keyOfItem } from '../normalize/flatten.js';
-import type { Environment } from './environment.js';
-import type { Settings } from './settings.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { withoutNulls } from '../../../client/apply/apply-object.ts';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.ts';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { isCrd } from '../../../client/apply/apply-order.ts';
+import { Command } from '../../command.ts';
+import type { Difference } from '../model/difference.ts';
+import { InconclusiveError } from '../model/errors.ts';
+import { unnamedItem } from '../model/field-path.ts';
+import { formatKey } from '../model/object-key.ts';
+import { inNamespace, type Action, type Step, type WaitCondition } from '../model/scenario.ts';
+import { keyOfItem } from '../normalize/flatten.ts';
+import type { Environment } from './environment.ts';
+import type { Settings } from './settings.ts';
 
 interface RunContext {
   readonly environment: Environment;

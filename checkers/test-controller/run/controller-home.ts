@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { isWindows } from '../../../runtime/process/programs.js';
+import { isWindows } from '../../../runtime/process/programs.ts';
 
 /**
  * Returns the variables that give the controller a home directory without `.kube`. It has a link to

@@ -1,7 +1,7 @@
 // The controller under test. If it exits by itself, it is restarted with back-off, as by a kubelet.
-import type { Clock } from '../../../runtime/time/clock.js';
-import { Command } from '../../command.js';
-import { countFailedConnections } from './failed-connections.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { Command } from '../../command.ts';
+import { countFailedConnections } from './failed-connections.ts';
 
 export interface ControllerDeps {
   readonly clock: Clock;

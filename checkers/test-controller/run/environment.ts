@@ -3,30 +3,30 @@
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { mastersGroup } from '../../../apiserver/apimachinery/user-info.js';
-import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
-import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
-import { describeFailure } from '../../../client/describe-failure.js';
-import type { RequestLog } from '../../../cluster/test-controls/request-log.js';
-import type { TestControls } from '../../../cluster/test-controls/test-controls.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { startCheckedCluster, type CheckedCluster } from '../../live/checked-cluster.js';
-import { inNamespace, stepUser } from '../model/scenario.js';
-import type { ServiceAccountRef, Settings } from './settings.js';
-import { clientConfigsOf, serviceOf } from '../model/webhooks.js';
-import { randomInitialRevision } from '../normalize/recorded-versions.js';
-import { ControllerSandbox } from '../pod/controller-sandbox.js';
-import { hideNodeVariables } from '../pod/node-variables.js';
-import { PodLauncher, type Launch } from '../pod/pod-launcher.js';
-import type { PodPrograms } from '../programs/pod-programs.js';
-import { hideHomeKubeconfig } from './controller-home.js';
-import { installSetup } from './install-setup.js';
-import { fillPaths, reservePorts, type Ports } from './placeholders.js';
-import { removeRunDirectory } from './remove-directory.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { mastersGroup } from '../../../apiserver/apimachinery/user-info.ts';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.ts';
+import { openSelfSigned } from '../../../apiserver/pki/self-signed.ts';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import type { RequestLog } from '../../../cluster/test-controls/request-log.ts';
+import type { TestControls } from '../../../cluster/test-controls/test-controls.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { startCheckedCluster, type CheckedCluster } from '../../live/checked-cluster.ts';
+import { inNamespace, stepUser } from '../model/scenario.ts';
+import type { ServiceAccountRef, Settings } from './settings.ts';
+import { clientConfigsOf, serviceOf } from '../model/webhooks.ts';
+import { randomInitialRevision } from '../normalize/recorded-versions.ts';
+import { ControllerSandbox } from '../pod/controller-sandbox.ts';
+import { hideNodeVariables } from '../pod/node-variables.ts';
+import { PodLauncher, type Launch } from '../pod/pod-launcher.ts';
+import type { PodPrograms } from '../programs/pod-programs.ts';
+import { hideHomeKubeconfig } from './controller-home.ts';
+import { installSetup } from './install-setup.ts';
+import { fillPaths, reservePorts, type Ports } from './placeholders.ts';
+import { removeRunDirectory } from './remove-directory.ts';
 
 export interface Environment {
   readonly cluster: CheckedCluster;
@@ -126,7 +126,7 @@ async function openPrograms(
   directory: string,
 ): Promise<PodPrograms | undefined> {
   if (scenario.podPrograms.length === 0) return undefined;
-  const { PodPrograms } = await import('../programs/pod-programs.js');
+  const { PodPrograms } = await import('../programs/pod-programs.ts');
   return PodPrograms.open({
     rules: scenario.podPrograms,
     asPod: pod,

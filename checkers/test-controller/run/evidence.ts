@@ -2,14 +2,14 @@
 // can produce thousands of each, so the excerpts keep the last few, the errors, and the request
 // that met the injected fault, as in `create Secret default/db: committed, then the controller was
 // killed`. Stack traces and JSON log lines are shortened.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { summarizeByCount } from '../../../cluster/test-controls/diagnosis.js';
-import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import { matchesPattern } from '../../../runtime/text/wildcard.js';
-import { formatKey, type ObjectKey } from '../model/object-key.js';
-import type { Evidence } from '../model/types.js';
-import type { Run } from './run.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { summarizeByCount } from '../../../cluster/test-controls/diagnosis.ts';
+import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.ts';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import { matchesPattern } from '../../../runtime/text/wildcard.ts';
+import { formatKey, type ObjectKey } from '../model/object-key.ts';
+import type { Evidence } from '../model/types.ts';
+import type { Run } from './run.ts';
 
 const maxRequests = 8;
 const maxLogLines = 30;

@@ -1,9 +1,9 @@
 // Counts a sandboxed controller's attempts to reach the network. The kernel counts them for each
 // network namespace, so they are visible while the controller still waits and has logged nothing.
 import { readlinkSync } from 'node:fs';
-import { listChildren } from '../../command.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { readNetworkCounter } from '../pod/network-counter.js';
+import { listChildren } from '../../command.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { readNetworkCounter } from '../pod/network-counter.ts';
 
 const networkOf = (pid: number): string | undefined =>
   fallBackOnError(undefined, () => readlinkSync(`/proc/${pid}/ns/net`));

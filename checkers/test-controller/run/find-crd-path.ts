@@ -1,10 +1,10 @@
 // Looks for a project's CRDs, so that the advice for a missing kind can name them.
 import { existsSync, readdirSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { GroupKind } from '../../group-kind.js';
-import { readText } from '../../repository/files/source-files.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import type { GroupKind } from '../../group-kind.ts';
+import { readText } from '../../repository/files/source-files.ts';
 
 /** The places where kubebuilder, the Operator SDK and Helm keep CRDs. */
 const usualPaths = ['config/crd/bases', 'config/crd', 'config/crds', 'deploy/crds', 'crds'];

@@ -1,20 +1,20 @@
 // Installs the set-up manifests (those of -f and -k), such as CRDs and RBAC, in a new test cluster.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { getOrCreateObject } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { describeFailure } from '../../../client/describe-failure.js';
-import { inApplyOrder, isNamespace } from '../../../client/apply/apply-order.js';
-import { applyManifests } from '../../../cluster/server/initial-objects/initial-objects.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import type { CheckedCluster } from '../../live/checked-cluster.js';
-import { OptionError } from '../model/errors.js';
-import { isWebhookConfiguration } from '../model/webhooks.js';
-import { issueCertificates } from '../pod/certificates.js';
-import type { PodPlan } from '../pod/plan.js';
-import type { Launch, PodLauncher } from '../pod/pod-launcher.js';
-import type { ServiceAccountRef, Settings } from './settings.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { getOrCreateObject } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { inApplyOrder, isNamespace } from '../../../client/apply/apply-order.ts';
+import { applyManifests } from '../../../cluster/server/initial-objects/initial-objects.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import type { CheckedCluster } from '../../live/checked-cluster.ts';
+import { OptionError } from '../model/errors.ts';
+import { isWebhookConfiguration } from '../model/webhooks.ts';
+import { issueCertificates } from '../pod/certificates.ts';
+import type { PodPlan } from '../pod/plan.ts';
+import type { Launch, PodLauncher } from '../pod/pod-launcher.ts';
+import type { ServiceAccountRef, Settings } from './settings.ts';
 
 /**
  * Installs the manifests. With --as-pod, it returns how to start the command in its Pod's place.

@@ -11,8 +11,8 @@
 //
 // Only the timers are held back, and not the clock. If the controller writes to that Job's Pod after
 // the 40 seconds, the kubelet looks at the Pod again, and ends it.
-import { retryLabel } from '../../../controllers/framework/reconcile/runner.js';
-import type { Timer, TimerGate } from '../../../controllers/framework/reconcile/simulated-clock.js';
+import { retryLabel } from '../../../controllers/framework/reconcile/runner.ts';
+import type { Timer, TimerGate } from '../../../controllers/framework/reconcile/simulated-clock.ts';
 
 /** A simulated timer counts as work if it is due this soon. */
 export const timerHorizonMs = 1000;

@@ -1,20 +1,20 @@
 // Compares the controller's requests with the RBAC rules of its ServiceAccount, in both directions.
 // `judgeDenial` decides whether a denied request shows that a permission such as `list namespaces`
 // is missing. `PermissionUse` finds the permissions that are granted but never used.
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.ts';
 import {
   deniedPermissionOf,
   formatPermission,
   formatResource,
-} from '../../../apiserver/auth/authorization/denial.js';
-import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
-import { matchesPattern } from '../../../runtime/text/wildcard.js';
-import type { ClusterRecorder } from '../../live/recorder.js';
-import type { SweepNote } from '../model/remark-types.js';
-import { resourceNameOf } from '../model/request-records.js';
-import type { ServiceAccountRef } from './settings.js';
+} from '../../../apiserver/auth/authorization/denial.ts';
+import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.ts';
+import { matchesPattern } from '../../../runtime/text/wildcard.ts';
+import type { ClusterRecorder } from '../../live/recorder.ts';
+import type { SweepNote } from '../model/remark-types.ts';
+import { resourceNameOf } from '../model/request-records.ts';
+import type { ServiceAccountRef } from './settings.ts';
 
 interface Binding {
   readonly subjects?: readonly { kind: string; name: string; namespace?: string }[];

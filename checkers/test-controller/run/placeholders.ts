@@ -1,7 +1,7 @@
 // Fills the placeholders in the controller's command, so that concurrent runs of it have their own
 // ports and files. For example, `--metrics=:{port} --kubeconfig={kubeconfig}` gets a free port and
 // the path of that run's kubeconfig.
-import { freePorts } from '../../../runtime/net/free-ports.js';
+import { freePorts } from '../../../runtime/net/free-ports.ts';
 
 /** Matches `{port}` and `{port:NAME}`, but not a shell's `${port}`. */
 const portPattern = /(?<!\$)\{port(?::[\w-]+)?\}/g;

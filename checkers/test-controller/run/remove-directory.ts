@@ -2,7 +2,7 @@
 import { chmodSync, readdirSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage } from '../../../runtime/text/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
 
 /** A synchronous removal would hold up all other runs, so that is only the fallback. */
 export async function removeRunDirectory(path: string): Promise<void> {

@@ -2,12 +2,12 @@
 // caller whether the controller has connected, is still working, or is only polling. Leader
 // election and Events go on while a controller has nothing to do, so they are "background"
 // requests, which most of the counts leave out.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { isKind } from '../../group-kind.js';
-import type { Environment } from './environment.js';
-import { isLock, leaseKind } from '../normalize/leader-lock.js';
-import { isWatch, resourceNameOf } from '../model/request-records.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.ts';
+import { isKind } from '../../group-kind.ts';
+import type { Environment } from './environment.ts';
+import { isLock, leaseKind } from '../normalize/leader-lock.ts';
+import { isWatch, resourceNameOf } from '../model/request-records.ts';
 
 export class RequestTracker {
   /** The number of finished requests, without background requests. */

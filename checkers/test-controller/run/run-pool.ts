@@ -2,11 +2,11 @@
 // first waits for one of the --parallel slots. If the controller exits because the machine is
 // overloaded, the run is discarded and started again. The cluster of the first failed run can be
 // kept open, so that the user can inspect it.
-import { InconclusiveError } from '../model/errors.js';
-import type { Environment } from './environment.js';
-import { OverloadError, Run } from './run.js';
-import { cleanRunId, type Settings } from './settings.js';
-import { Slots } from './slots.js';
+import { InconclusiveError } from '../model/errors.ts';
+import type { Environment } from './environment.ts';
+import { OverloadError, Run } from './run.ts';
+import { cleanRunId, type Settings } from './settings.ts';
+import { Slots } from './slots.ts';
 
 export interface RunPoolOptions {
   readonly parallel: number;

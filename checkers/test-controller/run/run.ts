@@ -4,20 +4,20 @@
 import type {
   FaultHandle,
   RequestRecord,
-} from '../../../apiserver/apimachinery/test-control-types.js';
-import { isRejected } from '../../../cluster/test-controls/match.js';
-import { sleep } from '../../../runtime/time/clock.js';
-import type { Expectation } from '../compare/expectation.js';
-import type { ProgramEvidence } from '../compare/checkpoint.js';
-import { InconclusiveError } from '../model/errors.js';
-import { formatCommandKey, type ObjectKey } from '../model/object-key.js';
-import type { Step } from '../model/scenario.js';
-import type { Snapshot } from '../model/snapshot.js';
-import { isChange, takeSnapshot } from '../normalize/take-snapshot.js';
-import { releaseLocks } from '../normalize/leader-lock.js';
-import { performAction } from './actions.js';
-import { ControllerProcess } from './controller-process.js';
-import { openEnvironment, type Environment } from './environment.js';
+} from '../../../apiserver/apimachinery/test-control-types.ts';
+import { isRejected } from '../../../cluster/test-controls/match.ts';
+import { sleep } from '../../../runtime/time/clock.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import type { ProgramEvidence } from '../compare/checkpoint.ts';
+import { InconclusiveError } from '../model/errors.ts';
+import { formatCommandKey, type ObjectKey } from '../model/object-key.ts';
+import type { Step } from '../model/scenario.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { isChange, takeSnapshot } from '../normalize/take-snapshot.ts';
+import { releaseLocks } from '../normalize/leader-lock.ts';
+import { performAction } from './actions.ts';
+import { ControllerProcess } from './controller-process.ts';
+import { openEnvironment, type Environment } from './environment.ts';
 import {
   addTick,
   maxIdleMsOfTick,
@@ -25,11 +25,11 @@ import {
   noIdleTime,
   restartQuietPeriod,
   shortTickMs,
-} from './idle-time.js';
-import { LongTimers, timerHorizonMs } from './long-timers.js';
-import { RequestTracker } from './request-tracker.js';
-import type { Settings } from './settings.js';
-import { maxWallMs, seconds, Stopwatch } from './stopwatch.js';
+} from './idle-time.ts';
+import { LongTimers, timerHorizonMs } from './long-timers.ts';
+import { RequestTracker } from './request-tracker.ts';
+import type { Settings } from './settings.ts';
+import { maxWallMs, seconds, Stopwatch } from './stopwatch.ts';
 
 /** After this much quiet time, a run counts as only waiting, and calls `onWaiting`. */
 const waitingAfterMs = 250;

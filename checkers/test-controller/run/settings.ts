@@ -1,9 +1,9 @@
 // The settings that all runs of a sweep share.
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { SweepNote } from '../model/remark-types.js';
-import type { Scenario } from '../model/scenario.js';
-import type { PodPlan } from '../pod/plan.js';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { SweepNote } from '../model/remark-types.ts';
+import type { Scenario } from '../model/scenario.ts';
+import type { PodPlan } from '../pod/plan.ts';
 
 /**
  * This outlasts the 60 s after which kopf, a Python operator framework, retries a failed handler.

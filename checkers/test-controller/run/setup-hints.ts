@@ -2,9 +2,9 @@
 // names the fix. With --as-pod, `pod` is defined, and the controller runs in a sandbox that looks
 // like its Pod if the system allows that.
 import { existsSync } from 'node:fs';
-import type { PodPlan } from '../pod/plan.js';
-import { condenseLine, cutOffLine, findLastError, quoteLine } from './evidence.js';
-import { findCrdPath } from './find-crd-path.js';
+import type { PodPlan } from '../pod/plan.ts';
+import { condenseLine, cutOffLine, findLastError, quoteLine } from './evidence.ts';
+import { findCrdPath } from './find-crd-path.ts';
 
 /** The fixes for a command that runs without a sandbox. */
 const knownErrors = [

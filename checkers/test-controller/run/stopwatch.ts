@@ -1,7 +1,7 @@
 // Measures one wait for the controller: in real ("wall") time, in idle time, and in its writes and
 // requests.
-import type { Clock } from '../../../runtime/time/clock.js';
-import { InconclusiveError } from '../model/errors.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { InconclusiveError } from '../model/errors.ts';
 
 /** The counters of a `Run` that a stopwatch reads. */
 interface MeasuredRun {

@@ -1,16 +1,16 @@
 // Rates each difference as an error, a warning or a note. It is an error unless an assumption
 // applies: one of those below, which hold under every fault, or one of the run's fault.
-import { findDowngrade } from '../../live/assumptions.js';
-import { allFaults } from '../faults/catalog.js';
-import type { Circumstances, DifferenceAssumption, Fault } from '../faults/fault.js';
-import { isEmptyAgainstUnset, type Difference } from '../model/difference.js';
+import { findDowngrade } from '../../live/assumptions.ts';
+import { allFaults } from '../faults/catalog.ts';
+import type { Circumstances, DifferenceAssumption, Fault } from '../faults/fault.ts';
+import { isEmptyAgainstUnset, type Difference } from '../model/difference.ts';
 import {
   conditionOf,
   isLabelOrAnnotation,
   isStatusPath,
   isUnnamedItem,
-} from '../model/field-path.js';
-import { groupOf, pathsOf } from '../model/state.js';
+} from '../model/field-path.ts';
+import { groupOf, pathsOf } from '../model/state.ts';
 
 /** More creations of an object for a deleted owner are a loop, and no longer only a note. */
 const maxCreationsPerObject = 10;

@@ -5,35 +5,35 @@
 // This file gathers the observations. compare-step.ts finds the differences, and verdict.ts decides
 // whether to keep waiting.
 import assert from 'node:assert/strict';
-import type { Expectation } from '../compare/expectation.js';
-import { isWriteOfNextStep } from '../compare/compare-work.js';
+import type { Expectation } from '../compare/expectation.ts';
+import { isWriteOfNextStep } from '../compare/compare-work.ts';
 import {
   MissedFaultError,
   type ActiveFault,
   type FaultContext,
   type MissedFault,
-} from '../faults/fault-context.js';
-import type { PlannedRun } from '../faults/fault.js';
-import { isAccepted, type AcceptRule } from '../model/acceptance.js';
-import { isIrreversible, messagesOf, type Subject } from '../model/difference.js';
-import { InconclusiveError } from '../model/errors.js';
-import { resourceNameOf } from '../model/request-records.js';
-import { describeStep, type Step } from '../model/scenario.js';
-import type { State } from '../model/state.js';
-import { unmetConditions } from '../run/actions.js';
-import type { Exit } from '../run/controller-process.js';
-import { collectEvidence, summarizeNotableRequests } from '../run/evidence.js';
-import type { Run } from '../run/run.js';
-import { seconds, Stopwatch } from '../run/stopwatch.js';
+} from '../faults/fault-context.ts';
+import type { PlannedRun } from '../faults/fault.ts';
+import { isAccepted, type AcceptRule } from '../model/acceptance.ts';
+import { isIrreversible, messagesOf, type Subject } from '../model/difference.ts';
+import { InconclusiveError } from '../model/errors.ts';
+import { resourceNameOf } from '../model/request-records.ts';
+import { describeStep, type Step } from '../model/scenario.ts';
+import type { State } from '../model/state.ts';
+import { unmetConditions } from '../run/actions.ts';
+import type { Exit } from '../run/controller-process.ts';
+import { collectEvidence, summarizeNotableRequests } from '../run/evidence.ts';
+import type { Run } from '../run/run.ts';
+import { seconds, Stopwatch } from '../run/stopwatch.ts';
 import {
   errorsIn,
   downgradedTo,
   type DowngradedDifference,
   type RatedDifference,
-} from './assumptions.js';
-import { compareStep, type StepResult } from './compare-step.js';
-import { selectShown, type Deviation, type Suspicion } from './deviation.js';
-import { VariationError } from './variation-error.js';
+} from './assumptions.ts';
+import { compareStep, type StepResult } from './compare-step.ts';
+import { selectShown, type Deviation, type Suspicion } from './deviation.ts';
+import { VariationError } from './variation-error.ts';
 import {
   judgeStep,
   minQuietMs,
@@ -43,7 +43,7 @@ import {
   type Limits,
   type Observation,
   type StepVerdict,
-} from './verdict.js';
+} from './verdict.ts';
 
 export type AttemptResult =
   /** `exit` is defined if the controller exited by itself, and recovered after its restart. */

@@ -1,13 +1,13 @@
 // Compares the result of one step with the expectation. The run's fault selects the differences that
 // count, and the assumptions rate them.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Expectation } from '../compare/expectation.js';
-import { compareWork } from '../compare/compare-work.js';
-import { compare } from '../compare/compare.js';
-import type { PlannedRun } from '../faults/fault.js';
-import type { Difference } from '../model/difference.js';
-import type { State } from '../model/state.js';
-import { rate, type RatedDifference } from './assumptions.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { Expectation } from '../compare/expectation.ts';
+import { compareWork } from '../compare/compare-work.ts';
+import { compare } from '../compare/compare.ts';
+import type { PlannedRun } from '../faults/fault.ts';
+import type { Difference } from '../model/difference.ts';
+import type { State } from '../model/state.ts';
+import { rate, type RatedDifference } from './assumptions.ts';
 
 /** All that a comparison needs to know about the run, so that it can be repeated after the run. */
 export interface StepResult {

@@ -4,22 +4,22 @@
 //   1. The long run of its step must not end in the same way. Otherwise the fault has only made the
 //      controller act sooner.
 //   2. A repeat must deviate at the same step. Warnings need no repeat.
-import type { PlannedRun } from '../faults/fault.js';
-import { targetsLaterWrite } from '../faults/plan.js';
-import type { ObjectKey } from '../model/object-key.js';
-import type { SweepRun } from '../model/types.js';
-import type { Exit } from '../run/controller-process.js';
+import type { PlannedRun } from '../faults/fault.ts';
+import { targetsLaterWrite } from '../faults/plan.ts';
+import type { ObjectKey } from '../model/object-key.ts';
+import type { SweepRun } from '../model/types.ts';
+import type { Exit } from '../run/controller-process.ts';
 import {
   findScheduledObject,
   hasOnlyWarnings,
   hasTimedOut,
   type Deviation,
   type Suspicion,
-} from './deviation.js';
-import { Precedents } from './precedents.js';
-import { Repeats, type PerformAttempt } from './repeats.js';
-import { VariationError } from './variation-error.js';
-import { shortTimeoutMs } from './verdict.js';
+} from './deviation.ts';
+import { Precedents } from './precedents.ts';
+import { Repeats, type PerformAttempt } from './repeats.ts';
+import { VariationError } from './variation-error.ts';
+import { shortTimeoutMs } from './verdict.ts';
 
 export interface RunResult extends Pick<SweepRun, 'result' | 'reason' | 'details' | 'sampledOut'> {
   /** The confirmed deviation. If its type is `warning`, the run has still passed. */

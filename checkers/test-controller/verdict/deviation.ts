@@ -1,18 +1,18 @@
 // Describes a deviation, such as a Secret that is still missing 70 s after a crash.
-import type { Expectation } from '../compare/expectation.js';
+import type { Expectation } from '../compare/expectation.ts';
 import {
   identityOf,
   isCorrectable,
   isIrreversible,
   messagesOf,
   type Difference,
-} from '../model/difference.js';
-import type { ObjectKey } from '../model/object-key.js';
-import { groupOf } from '../model/state.js';
-import type { ControllerFindingType, Evidence } from '../model/types.js';
-import { errorsIn, downgradedTo, type DowngradedDifference } from './assumptions.js';
-import { compareStep, type StepResult } from './compare-step.js';
-import type { Observation } from './verdict.js';
+} from '../model/difference.ts';
+import type { ObjectKey } from '../model/object-key.ts';
+import { groupOf } from '../model/state.ts';
+import type { ControllerFindingType, Evidence } from '../model/types.ts';
+import { errorsIn, downgradedTo, type DowngradedDifference } from './assumptions.ts';
+import { compareStep, type StepResult } from './compare-step.ts';
+import type { Observation } from './verdict.ts';
 
 export interface Deviation extends Evidence {
   readonly stepIndex: number;

@@ -1,7 +1,7 @@
 // One bug usually shows in many runs. Once a run has waited for the whole timeout and its deviation
 // is confirmed, it is a precedent: another run with exactly the same differences waits only briefly.
 // That cannot change the result of the sweep, which has the finding or warning already.
-import { signatureOf, type Suspicion } from './deviation.js';
+import { signatureOf, type Suspicion } from './deviation.ts';
 
 export class Precedents {
   readonly #runIds = new Map<string, string>();

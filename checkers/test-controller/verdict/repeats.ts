@@ -1,10 +1,10 @@
 // Repeats an attempt that has deviated, to rule out chance. Faults that cause the same differences
 // at the same step share their first repeat. It may start at a suspicion, so that its wait and that
 // of the first attempt pass at the same time.
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import type { PlannedRun } from '../faults/fault.js';
-import type { AttemptResult } from './attempt.js';
-import { signatureOf, type Deviation, type Suspicion } from './deviation.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import type { PlannedRun } from '../faults/fault.ts';
+import type { AttemptResult } from './attempt.ts';
+import { signatureOf, type Deviation, type Suspicion } from './deviation.ts';
 
 /** A deviation that none of this many repeats shows again is inconclusive. */
 const maxRepeats = 3;

@@ -3,9 +3,9 @@
 // something that varies, such as a duration, and the runs without a fault agreed on it by chance.
 // The error therefore names the fields, and the flags that ignore them, such as `--ignore
 // App/shop:status.took`.
-import type { Subject } from '../model/difference.js';
-import { InconclusiveError } from '../model/errors.js';
-import { ignoreFlagFor } from '../model/rule-flags.js';
+import type { Subject } from '../model/difference.ts';
+import { InconclusiveError } from '../model/errors.ts';
+import { ignoreFlagFor } from '../model/rule-flags.ts';
 
 interface Variation {
   /** Is shown if `differences` is empty. */

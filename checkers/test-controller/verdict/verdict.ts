@@ -2,9 +2,9 @@
 // attempt calls these pure functions again and again while it waits after a step. For example, a
 // missing ConfigMap gives `wait` until the timeout and a finding after it, while a duplicate one is
 // a finding without that wait, because its creation cannot be undone.
-import { isCorrectable, type Difference } from '../model/difference.js';
-import { seconds } from '../run/stopwatch.js';
-import type { ControllerFindingType } from '../model/types.js';
+import { isCorrectable, type Difference } from '../model/difference.ts';
+import { seconds } from '../run/stopwatch.ts';
+import type { ControllerFindingType } from '../model/types.ts';
 
 /**
  * For how long nothing must happen before a step without a fault is compared. A step that has

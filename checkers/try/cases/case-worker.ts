@@ -1,12 +1,12 @@
 // The child process that runs cases for worker-pool.ts, one at a time. The process cleans up and
 // exits when the pool disconnects, which also happens if the pool's process is killed.
-import { describeFailure } from '../../../client/describe-failure.js';
-import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.js';
-import { resolveOptions } from '../input/options.js';
-import type { Reading } from '../../repository/files/readings.js';
-import { reportOfRefusal } from '../report/build-report.js';
-import { runCase } from './run-case.js';
-import type { CaseRequest, CaseResult } from './worker-pool.js';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { ignoreDebugSignal } from '../../../runtime/process/ignore-debug-signal.ts';
+import { resolveOptions } from '../input/options.ts';
+import type { Reading } from '../../repository/files/readings.ts';
+import { reportOfRefusal } from '../report/build-report.ts';
+import { runCase } from './run-case.ts';
+import type { CaseRequest, CaseResult } from './worker-pool.ts';
 
 ignoreDebugSignal();
 // Users cannot act on the deprecation warnings of dependencies.

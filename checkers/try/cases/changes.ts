@@ -2,16 +2,16 @@
 // overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { resolveLinks } from '../../repository/files/root.js';
-import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.js';
-import { expandFilename } from '../input/sources.js';
-import { valuesFilesOf } from '../input/values-files.js';
-import type { Config } from './config-file.js';
-import type { GitRepository } from '../../repository/programs/git.js';
-import { isGlob, type PlannedCase } from './projects.js';
-import type { Selection } from './select-cases.js';
+import { resolveLinks } from '../../repository/files/root.ts';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.ts';
+import { expandFilename } from '../input/sources.ts';
+import { valuesFilesOf } from '../input/values-files.ts';
+import type { Config } from './config-file.ts';
+import type { GitRepository } from '../../repository/programs/git.ts';
+import { isGlob, type PlannedCase } from './projects.ts';
+import type { Selection } from './select-cases.ts';
 
 /**
  * Returns the directory that a glob searches, such as `crds/` for `crds/a*.yaml`. Any change in it

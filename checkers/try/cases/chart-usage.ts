@@ -3,20 +3,20 @@
 // rendered template mentions them. The branches within a template are not tracked.
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { listEntries } from '../../repository/files/find-files.js';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { listEntries } from '../../repository/files/find-files.ts';
 import {
   mentionsFile,
   nameInChart,
   roleInChart,
   withoutComments,
   type ChartFile,
-} from '../../repository/helm/chart-file.js';
-import { isFile } from '../../repository/model/project-format.js';
-import { isInside, portablePath } from '../../repository/files/root.js';
-import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
-import type { Reading } from '../../repository/files/readings.js';
-import { readText } from '../../repository/files/source-files.js';
+} from '../../repository/helm/chart-file.ts';
+import { isFile } from '../../repository/model/project-format.ts';
+import { isInside, portablePath } from '../../repository/files/root.ts';
+import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.ts';
+import type { Reading } from '../../repository/files/readings.ts';
+import { readText } from '../../repository/files/source-files.ts';
 
 /** Why a file is unchecked. `reason` completes "has changed, but". */
 export interface UncheckedReason {

@@ -1,19 +1,19 @@
 // Reads the part of .frontdesk.yaml that lists a repository's projects and their settings for
 // `frontdesk try`, as in `projects: [{ path: charts/web, eachValues: ci/ha.yaml }]`.
-import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { parseRelease } from '../../../apiserver/releases/release.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { expandGlob } from '../../../runtime/files/glob.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { escapeLeadingDash, SettingsFile } from '../../repository/files/settings-file.js';
-import { parseApi } from '../../repository/helm/api-versions.js';
-import { parseTimeout } from '../input/option-table.js';
-import { parseGates } from '../input/options.js';
-import { isInside } from '../../repository/files/root.js';
-import { isStandardInput, listOf } from '../input/values-files.js';
-import { ignorableNames } from '../rules/all-rules.js';
-import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
-import { Confinement } from '../input/confinement.js';
+import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import { parseRelease } from '../../../apiserver/releases/release.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { expandGlob } from '../../../runtime/files/glob.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { escapeLeadingDash, SettingsFile } from '../../repository/files/settings-file.ts';
+import { parseApi } from '../../repository/helm/api-versions.ts';
+import { parseTimeout } from '../input/option-table.ts';
+import { parseGates } from '../input/options.ts';
+import { isInside } from '../../repository/files/root.ts';
+import { isStandardInput, listOf } from '../input/values-files.ts';
+import { ignorableNames } from '../rules/all-rules.ts';
+import { parseIgnorePattern } from '../rules/shared/ignore-pattern.ts';
+import { Confinement } from '../input/confinement.ts';
 import {
   findValuesFiles,
   isGlob,
@@ -21,8 +21,8 @@ import {
   rejectUnusedChartOptions,
   type ProjectEntry,
   type ProjectOptions,
-} from './projects.js';
-import type { TryRepositoryOptions } from './types.js';
+} from './projects.ts';
+import type { TryRepositoryOptions } from './types.ts';
 
 const parseIgnore = (text: string) => parseIgnorePattern(text, ignorableNames);
 

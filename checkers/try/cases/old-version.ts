@@ -4,16 +4,16 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { append } from '../../../runtime/collections/collections.js';
-import { isWindows } from '../../../runtime/process/programs.js';
-import { provides } from '../../repository/helm/dependencies.js';
-import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import { formatOf, isUrl } from '../../repository/model/project-format.js';
-import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.js';
-import { isInside, resolveLinks } from '../../repository/files/root.js';
-import { valuesFilesOf } from '../input/values-files.js';
-import type { TryOptions } from '../types.js';
-import { GitFailure, GitRepository, type TreeEntry } from '../../repository/programs/git.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import { isWindows } from '../../../runtime/process/programs.ts';
+import { provides } from '../../repository/helm/dependencies.ts';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.ts';
+import { formatOf, isUrl } from '../../repository/model/project-format.ts';
+import { listInputs, locationOf, overlaps } from '../../repository/helm/project-inputs.ts';
+import { isInside, resolveLinks } from '../../repository/files/root.ts';
+import { valuesFilesOf } from '../input/values-files.ts';
+import type { TryOptions } from '../types.ts';
+import { GitFailure, GitRepository, type TreeEntry } from '../../repository/programs/git.ts';
 
 /**
  * The old version of one case, which is a project with one values file. `ref` is the commit as the

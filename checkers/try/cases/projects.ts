@@ -2,18 +2,18 @@
 // `charts/web (ci/ha.yaml)` for each file. A project without such files is one case.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { expandGlob } from '../../../runtime/files/glob.js';
-import type { OptionNamer } from '../../option-table.js';
-import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
-import { listNamedFiles } from '../../repository/kustomize/kustomization-index.js';
-import { chartPathOf, formatOf, isArchive } from '../../repository/model/project-format.js';
-import { readObjects } from '../../repository/files/source-files.js';
-import { chartOptions, resolveOptions, type CaseSettings } from '../input/options.js';
-import { locationOf } from '../../repository/helm/project-inputs.js';
-import { listOf } from '../input/values-files.js';
-import type { TryOptions } from '../types.js';
-import type { SkippedProject, TryRepositoryOptions } from './types.js';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { expandGlob } from '../../../runtime/files/glob.ts';
+import type { OptionNamer } from '../../option-table.ts';
+import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.ts';
+import { listNamedFiles } from '../../repository/kustomize/kustomization-index.ts';
+import { chartPathOf, formatOf, isArchive } from '../../repository/model/project-format.ts';
+import { readObjects } from '../../repository/files/source-files.ts';
+import { chartOptions, resolveOptions, type CaseSettings } from '../input/options.ts';
+import { locationOf } from '../../repository/helm/project-inputs.ts';
+import { listOf } from '../input/values-files.ts';
+import type { TryOptions } from '../types.ts';
+import type { SkippedProject, TryRepositoryOptions } from './types.ts';
 
 export type ProjectOptions = TryOptions & Pick<TryRepositoryOptions, 'eachValues'>;
 

@@ -2,20 +2,20 @@
 // made, or else adds to the report why it could not.
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { describeFailure } from '../../../client/describe-failure.js';
-import { isRecord, isString } from '../../../runtime/options/fields.js';
-import { toSource } from '../../repository/model/rendering.js';
-import type { TrySettings } from '../input/options.js';
-import type { Reading } from '../../repository/files/readings.js';
-import { locationOf } from '../../repository/helm/project-inputs.js';
-import { isInside } from '../../repository/files/root.js';
-import { noOldVersionRule } from '../rules/later-phases/no-old-version.js';
-import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
-import { runTry, type TryHooks } from '../run.js';
-import { mainFileOf } from '../trial/origins.js';
-import type { Trial } from '../trial/trial.js';
-import type { TryReport } from '../types.js';
-import type { OldVersion } from './old-version.js';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { isRecord, isString } from '../../../runtime/options/fields.ts';
+import { toSource } from '../../repository/model/rendering.ts';
+import type { TrySettings } from '../input/options.ts';
+import type { Reading } from '../../repository/files/readings.ts';
+import { locationOf } from '../../repository/helm/project-inputs.ts';
+import { isInside } from '../../repository/files/root.ts';
+import { noOldVersionRule } from '../rules/later-phases/no-old-version.ts';
+import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.ts';
+import { runTry, type TryHooks } from '../run.ts';
+import { mainFileOf } from '../trial/origins.ts';
+import type { Trial } from '../trial/trial.ts';
+import type { TryReport } from '../types.ts';
+import type { OldVersion } from './old-version.ts';
 
 type FoundVersion = Extract<OldVersion, { type: 'found' }>;
 

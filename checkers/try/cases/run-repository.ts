@@ -5,26 +5,26 @@ import { statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { asClusterError } from '../../../cluster/cluster-error.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
+import { asClusterError } from '../../../cluster/cluster-error.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.ts';
 import {
   findInvalidOption,
   formatOptionValue,
-} from '../../../runtime/options/option-validation.js';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import type { FailOptions } from '../../report.js';
-import { repositoryOptionTable, tryOptionTable } from '../input/option-table.js';
-import { findRepositoryRoot } from '../../repository/files/root.js';
-import { ChangedFiles } from './changed-files.js';
-import { findUnchanged, hasChangedSettings } from './changes.js';
-import { GitRepository } from '../../repository/programs/git.js';
-import { OldTree, type OldVersion } from './old-version.js';
-import type { PlannedCase } from './projects.js';
-import { hasUpgrade, selectCases, type Selection } from './select-cases.js';
-import type { TryCase, TryRepositoryOptions, TryRepositoryReport } from './types.js';
-import { WorkerPool } from './worker-pool.js';
+} from '../../../runtime/options/option-validation.ts';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import type { FailOptions } from '../../report.ts';
+import { repositoryOptionTable, tryOptionTable } from '../input/option-table.ts';
+import { findRepositoryRoot } from '../../repository/files/root.ts';
+import { ChangedFiles } from './changed-files.ts';
+import { findUnchanged, hasChangedSettings } from './changes.ts';
+import { GitRepository } from '../../repository/programs/git.ts';
+import { OldTree, type OldVersion } from './old-version.ts';
+import type { PlannedCase } from './projects.ts';
+import { hasUpgrade, selectCases, type Selection } from './select-cases.ts';
+import type { TryCase, TryRepositoryOptions, TryRepositoryReport } from './types.ts';
+import { WorkerPool } from './worker-pool.ts';
 
 type ScheduledCase = PlannedCase & { readonly old?: OldVersion };
 

@@ -8,17 +8,17 @@
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, normalize, relative, resolve } from 'node:path';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { expandGlob } from '../../../runtime/files/glob.js';
-import type { OptionNamer } from '../../option-table.js';
-import { repositoryOptionTable } from '../input/option-table.js';
-import { needsUpgrade, requireOldVersion, resolveOptions } from '../input/options.js';
-import { findRepositoryRoot } from '../../repository/files/root.js';
-import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
-import type { TryOptions } from '../types.js';
-import { settingsFileName } from '../../repository/files/settings-file.js';
-import { isOnlyForValidate, loadClusterConfig, loadConfig, type Config } from './config-file.js';
-import { confineInputs, rejectComma } from '../input/confinement.js';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { expandGlob } from '../../../runtime/files/glob.ts';
+import type { OptionNamer } from '../../option-table.ts';
+import { repositoryOptionTable } from '../input/option-table.ts';
+import { needsUpgrade, requireOldVersion, resolveOptions } from '../input/options.ts';
+import { findRepositoryRoot } from '../../repository/files/root.ts';
+import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.ts';
+import type { TryOptions } from '../types.ts';
+import { settingsFileName } from '../../repository/files/settings-file.ts';
+import { isOnlyForValidate, loadClusterConfig, loadConfig, type Config } from './config-file.ts';
+import { confineInputs, rejectComma } from '../input/confinement.ts';
 import {
   expandProject,
   findSkipped,
@@ -28,8 +28,8 @@ import {
   type PlannedCase,
   type ProjectEntry,
   type ProjectOptions,
-} from './projects.js';
-import type { SkippedProject, TryRepositoryOptions } from './types.js';
+} from './projects.ts';
+import type { SkippedProject, TryRepositoryOptions } from './types.ts';
 
 /** The command line can also give a kustomization or a command. */
 export type RepositoryRequest = TryRepositoryOptions & Pick<TryOptions, 'kustomize' | 'command'>;

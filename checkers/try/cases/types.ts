@@ -1,7 +1,7 @@
 // The options and the report of `tryRepository`, which runs `frontdesk try` for several cases. A case
 // is one project, such as a chart, with one values file. These types are public, and the report is
 // also the shape of the JSON output.
-import type { TryOptions, TryReport } from '../types.js';
+import type { TryOptions, TryReport } from '../types.ts';
 
 /**
  * The options of {@link tryRepository}. Each has the meaning of the flag of `frontdesk try`, applies

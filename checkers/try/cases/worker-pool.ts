@@ -3,11 +3,11 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import type { CaseSettings } from '../input/options.js';
-import type { Reading } from '../../repository/files/readings.js';
-import { reportOfRefusal } from '../report/build-report.js';
-import type { TryOptions, TryReport } from '../types.js';
-import type { OldVersion } from './old-version.js';
+import type { CaseSettings } from '../input/options.ts';
+import type { Reading } from '../../repository/files/readings.ts';
+import { reportOfRefusal } from '../report/build-report.ts';
+import type { TryOptions, TryReport } from '../types.ts';
+import type { OldVersion } from './old-version.ts';
 
 export interface CaseRequest {
   /** The options are sent as JSON, so they have no `signal` and no `onProgress`. */

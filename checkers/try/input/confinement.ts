@@ -2,20 +2,20 @@
 // request, and a template could otherwise print any file of the machine into the report.
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { hasFileUrlBase, listInputs, locationOf } from '../../repository/helm/project-inputs.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { hasFileUrlBase, listInputs, locationOf } from '../../repository/helm/project-inputs.ts';
 import {
   findRepositoryRoot,
   isInside,
   leadsOut,
   resolveLinks,
-} from '../../repository/files/root.js';
-import { formatOf } from '../../repository/model/project-format.js';
-import { listIgnoredPaths } from '../../repository/programs/git.js';
-import type { TryOptions } from '../types.js';
-import { expandFilename } from './sources.js';
-import { listOf, valuesFilesOf } from './values-files.js';
+} from '../../repository/files/root.ts';
+import { formatOf } from '../../repository/model/project-format.ts';
+import { listIgnoredPaths } from '../../repository/programs/git.ts';
+import type { TryOptions } from '../types.ts';
+import { expandFilename } from './sources.ts';
+import { listOf, valuesFilesOf } from './values-files.ts';
 
 export class Confinement {
   readonly #root: string;

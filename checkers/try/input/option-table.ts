@@ -1,15 +1,15 @@
 // The options of `try`, from which its flags and the type checks of the library derive. types.ts
 // and cases/types.ts document them for the library. `--help` loads this file, so options.ts
 // parses the values that need the engine.
-import { parseRelease } from '../../../apiserver/releases/release.js';
-import { listFlag, switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
+import { parseRelease } from '../../../apiserver/releases/release.ts';
+import { listFlag, switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.ts';
 import {
   durationIn,
   integerIn,
   nonEmpty,
   oneOf,
-} from '../../../cluster/flags/parser/value-parsers.js';
-import { flags as serverFlags } from '../../../cluster/flags/server-flags.js';
+} from '../../../cluster/flags/parser/value-parsers.ts';
+import { flags as serverFlags } from '../../../cluster/flags/server-flags.ts';
 import {
   aFunction,
   aSignal,
@@ -17,11 +17,11 @@ import {
   oneOfTypes,
   stringOrStrings,
   strings,
-} from '../../../runtime/options/option-validation.js';
-import { aDuration, separateValues, type OptionTable } from '../../option-table.js';
-import { downloadOptionTable } from '../../repository/downloads/download-options.js';
-import type { TryRepositoryOptions } from '../cases/types.js';
-import type { TryOptions, TryPhase } from '../types.js';
+} from '../../../runtime/options/option-validation.ts';
+import { aDuration, separateValues, type OptionTable } from '../../option-table.ts';
+import { downloadOptionTable } from '../../repository/downloads/download-options.ts';
+import type { TryRepositoryOptions } from '../cases/types.ts';
+import type { TryOptions, TryPhase } from '../types.ts';
 
 export const allPhases: readonly TryPhase[] = [
   'install',

@@ -2,24 +2,24 @@
 // them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
 // rejected unless `path` is a chart.
 import { existsSync } from 'node:fs';
-import { defaultRelease, type GateSettings } from '../../../apiserver/releases/release.js';
-import { featureGates, releaseWithGates } from '../../../cluster/flags/feature-gates.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { formatOptionValue } from '../../../runtime/options/option-validation.js';
-import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.js';
-import { requireSourceDirectories } from '../../repository/downloads/download-options.js';
-import { formatOf, isUrl } from '../../repository/model/project-format.js';
-import { KnownSecrets } from '../../repository/secrets/known-secrets.js';
-import { ignorableNames } from '../rules/all-rules.js';
-import { parseIgnorePattern, type IgnorePattern } from '../rules/shared/ignore-pattern.js';
-import type { Reading } from '../../repository/files/readings.js';
-import type { TryOptions, TryPhase } from '../types.js';
-import { parseApi, type Api } from '../../repository/helm/api-versions.js';
-import { allPhases, defaultPhases, tryOptionTable } from './option-table.js';
-import { requireLocalProject } from './sources.js';
-import type { UrlPrefix } from '../../repository/downloads/url-prefix.js';
-import { isStandardInput, listOf, valuesFilesOf } from './values-files.js';
+import { defaultRelease, type GateSettings } from '../../../apiserver/releases/release.ts';
+import { featureGates, releaseWithGates } from '../../../cluster/flags/feature-gates.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { formatOptionValue } from '../../../runtime/options/option-validation.ts';
+import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.ts';
+import { requireSourceDirectories } from '../../repository/downloads/download-options.ts';
+import { formatOf, isUrl } from '../../repository/model/project-format.ts';
+import { KnownSecrets } from '../../repository/secrets/known-secrets.ts';
+import { ignorableNames } from '../rules/all-rules.ts';
+import { parseIgnorePattern, type IgnorePattern } from '../rules/shared/ignore-pattern.ts';
+import type { Reading } from '../../repository/files/readings.ts';
+import type { TryOptions, TryPhase } from '../types.ts';
+import { parseApi, type Api } from '../../repository/helm/api-versions.ts';
+import { allPhases, defaultPhases, tryOptionTable } from './option-table.ts';
+import { requireLocalProject } from './sources.ts';
+import type { UrlPrefix } from '../../repository/downloads/url-prefix.ts';
+import { isStandardInput, listOf, valuesFilesOf } from './values-files.ts';
 
 /** The settings that a run over a repository adds to the options of a case. */
 export interface CaseSettings {

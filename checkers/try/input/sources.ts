@@ -2,14 +2,14 @@
 // after -f, and names the command that would work.
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { expandGlob, findManifestFiles } from '../../../runtime/files/glob.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { findKustomization } from '../../repository/kustomize/program.js';
-import { chartPathOf, formatOf, isArchive, isUrl } from '../../repository/model/project-format.js';
+import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { expandGlob, findManifestFiles } from '../../../runtime/files/glob.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { findKustomization } from '../../repository/kustomize/program.ts';
+import { chartPathOf, formatOf, isArchive, isUrl } from '../../repository/model/project-format.ts';
 
 const maxListedProjects = 10;
 

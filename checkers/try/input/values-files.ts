@@ -2,9 +2,9 @@
 // values file is read once, and Helm gets a copy.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isUrl } from '../../repository/model/project-format.js';
-import { readInputFile, readInputStream } from '../../../runtime/files/read-input.js';
-import type { TryOptions } from '../types.js';
+import { isUrl } from '../../repository/model/project-format.ts';
+import { readInputFile, readInputStream } from '../../../runtime/files/read-input.ts';
+import type { TryOptions } from '../types.ts';
 
 /** Returns the values of an option that takes one string or several. */
 export const listOf = (value: string | readonly string[] = []): string[] => [value].flat();

@@ -4,32 +4,32 @@
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { addDependencies, MissingDependency } from '../../repository/helm/dependencies.js';
-import { describeUnsafeChart } from '../../repository/helm/prepare-release.js';
-import { ChartUnavailable } from '../../repository/helm/remote-chart.js';
-import { makeOfflineChart } from '../../repository/helm/offline-chart.js';
-import { findAskedApis } from '../../repository/helm/asked-apis.js';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { addDependencies, MissingDependency } from '../../repository/helm/dependencies.ts';
+import { describeUnsafeChart } from '../../repository/helm/prepare-release.ts';
+import { ChartUnavailable } from '../../repository/helm/remote-chart.ts';
+import { makeOfflineChart } from '../../repository/helm/offline-chart.ts';
+import { findAskedApis } from '../../repository/helm/asked-apis.ts';
 import {
   copyChart,
   readChartMetadata,
   unpackChart,
   unpackWithSubcharts,
-} from '../../repository/helm/chart-files.js';
-import type { ChartValues, CompleteChart } from '../../repository/model/chart.js';
-import { toSource } from '../../repository/model/rendering.js';
-import { chartPathOf, isArchive } from '../../repository/model/project-format.js';
-import type { TrySettings } from '../input/options.js';
-import { isInside } from '../../repository/files/root.js';
-import { listOf, valuesFilesOf } from '../input/values-files.js';
-import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
-import { isRead, isUserRequest } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { HelmRelease, type Workspace } from './helm.js';
-import { nextVersion, raiseSubchartVersions } from './next-version.js';
-import type { Project, ProjectStep, StepResult } from './step.js';
-import { findUnappliedCrds } from './unapplied-crds.js';
+} from '../../repository/helm/chart-files.ts';
+import type { ChartValues, CompleteChart } from '../../repository/model/chart.ts';
+import { toSource } from '../../repository/model/rendering.ts';
+import { chartPathOf, isArchive } from '../../repository/model/project-format.ts';
+import type { TrySettings } from '../input/options.ts';
+import { isInside } from '../../repository/files/root.ts';
+import { listOf, valuesFilesOf } from '../input/values-files.ts';
+import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.ts';
+import { isRead, isUserRequest } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { HelmRelease, type Workspace } from './helm.ts';
+import { nextVersion, raiseSubchartVersions } from './next-version.ts';
+import type { Project, ProjectStep, StepResult } from './step.ts';
+import { findUnappliedCrds } from './unapplied-crds.ts';
 
 /** Helm limits the name of a release to 53 characters. */
 const validReleaseName = /^[a-z][a-z\d-]{0,51}[a-z\d]$/;

@@ -1,16 +1,16 @@
 // Runs the user's own commands. These are the command after `--`, as in `frontdesk try -- make
 // deploy`, and the command of --before, which installs an old version.
 import { basename } from 'node:path';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { inSystemShell, shellExample } from '../../../runtime/process/programs.js';
-import type { CommandOutput } from '../../command.js';
-import type { TrySettings } from '../input/options.js';
-import { provideStandIns } from '../prerequisites/stand-ins.js';
-import { unknownKindRule } from '../rules/installation/cluster-apis.js';
-import { findAwaitedObjects } from '../snapshot/waiting-for.js';
-import type { Trial } from '../trial/trial.js';
-import { commandEnvironment, drive } from './drive.js';
-import type { Project, ProjectStep, StepResult } from './step.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { inSystemShell, shellExample } from '../../../runtime/process/programs.ts';
+import type { CommandOutput } from '../../command.ts';
+import type { TrySettings } from '../input/options.ts';
+import { provideStandIns } from '../prerequisites/stand-ins.ts';
+import { unknownKindRule } from '../rules/installation/cluster-apis.ts';
+import { findAwaitedObjects } from '../snapshot/waiting-for.ts';
+import type { Trial } from '../trial/trial.ts';
+import { commandEnvironment, drive } from './drive.ts';
+import type { Project, ProjectStep, StepResult } from './step.ts';
 
 /** The NoKindMatchError of apimachinery, as kubectl and Helm print it. The server never sees it. */
 const noKindMatch = /no matches for kind "(\w+)" in version "([^"]+)"/g;

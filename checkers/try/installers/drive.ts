@@ -1,17 +1,17 @@
 // Runs a program such as `helm install --wait`. Unless it runs in real time, simulated Pods
 // take a realistic time to start. This file therefore moves the simulation's clock forward whenever
 // the program is waiting for them, and ends a Helm command that can never finish.
-import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
-import { sleep } from '../../../runtime/time/clock.js';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.ts';
+import { sleep } from '../../../runtime/time/clock.ts';
 import {
   canSeeBusyProcesses,
   Command,
   type CommandEnd,
   type CommandOutput,
-} from '../../command.js';
-import { isUserRequest, type Snapshot } from '../snapshot/snapshot.js';
-import { hasPendingObjects } from '../snapshot/waiting-for.js';
-import type { Trial } from '../trial/trial.js';
+} from '../../command.ts';
+import { isUserRequest, type Snapshot } from '../snapshot/snapshot.ts';
+import { hasPendingObjects } from '../snapshot/waiting-for.ts';
+import type { Trial } from '../trial/trial.ts';
 import {
   afterInspection,
   afterPoll,
@@ -19,7 +19,7 @@ import {
   initialWaitState,
   pollIntervalMs,
   type Inspection,
-} from './wait-detection.js';
+} from './wait-detection.ts';
 
 export function commandEnvironment({ kubeconfigPath, settings }: Trial): NodeJS.ProcessEnv {
   const env = isolatedEnvironment(kubeconfigPath);

@@ -4,48 +4,48 @@
 //
 // It does not pass --wait, because Helm 4 would wait for custom resources whose operators do not
 // run here.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { openClient } from '../../../client/transport/http-transport.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { shorten } from '../../../runtime/text/shorten.js';
-import { readValuesCopies } from '../../repository/helm/chart-files.js';
-import { describeFailedStart } from '../../repository/helm/helm-template.js';
-import { renderChart, type Deployer } from '../../repository/helm/render-chart.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { openClient } from '../../../client/transport/http-transport.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import { shorten } from '../../../runtime/text/shorten.ts';
+import { readValuesCopies } from '../../repository/helm/chart-files.ts';
+import { describeFailedStart } from '../../repository/helm/helm-template.ts';
+import { renderChart, type Deployer } from '../../repository/helm/render-chart.ts';
 import type {
   AskedApis,
   ChartValues,
   Downloads,
   PulledChart,
-} from '../../repository/model/chart.js';
-import type { ReleaseWorkspace } from '../../repository/model/delivery.js';
-import { NotRendered } from '../../repository/model/not-rendered.js';
-import { toSource, type RenderError } from '../../repository/model/rendering.js';
-import type { ChartStore } from '../../repository/downloads/chart-store.js';
+} from '../../repository/model/chart.ts';
+import type { ReleaseWorkspace } from '../../repository/model/delivery.ts';
+import { NotRendered } from '../../repository/model/not-rendered.ts';
+import { toSource, type RenderError } from '../../repository/model/rendering.ts';
+import type { ChartStore } from '../../repository/downloads/chart-store.ts';
 import {
   capabilitiesOf,
   capabilitiesOfCrd,
   isCustomApi,
-} from '../../repository/helm/api-versions.js';
-import { asksForCharts, type TrySettings } from '../input/options.js';
-import { reportReading } from '../../repository/files/readings.js';
-import { servedCapabilities } from '../prerequisites/capabilities.js';
-import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.js';
+} from '../../repository/helm/api-versions.ts';
+import { asksForCharts, type TrySettings } from '../input/options.ts';
+import { reportReading } from '../../repository/files/readings.ts';
+import { servedCapabilities } from '../prerequisites/capabilities.ts';
+import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.ts';
 import {
   chartNotRefreshedRule,
   sourceNotRenderedRule,
-} from '../rules/installation/source-not-rendered.js';
-import type { ToolError } from '../rules/moments.js';
-import type { Trial } from '../trial/trial.js';
-import { commandEnvironment, drive } from './drive.js';
+} from '../rules/installation/source-not-rendered.ts';
+import type { ToolError } from '../rules/moments.ts';
+import type { Trial } from '../trial/trial.ts';
+import { commandEnvironment, drive } from './drive.ts';
 import {
   deliberateFailure,
   errorOf,
   type TemplateOutput,
-} from '../../repository/helm/helm-output.js';
-import type { StepResult } from './step.js';
-import { TemplateFiles } from '../../repository/helm/template-files.js';
+} from '../../repository/helm/helm-output.ts';
+import type { StepResult } from './step.ts';
+import { TemplateFiles } from '../../repository/helm/template-files.ts';
 
 const maxErrorLength = 1500;
 

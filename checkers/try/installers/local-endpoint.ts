@@ -1,11 +1,11 @@
 // Lets the `Applier`, which does the work of `kubectl apply`, call the API server in process,
 // because HTTP would take longer than the writes themselves. Errors are converted to those that it
 // would get over HTTP.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { ServerError } from '../../../client/api-client.js';
-import type { ObjectEndpoint, WriteOptions } from '../../../client/object-endpoint.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { ServerError } from '../../../client/api-client.ts';
+import type { ObjectEndpoint, WriteOptions } from '../../../client/object-endpoint.ts';
 
 /**
  * Returns the operations on one object. `target` only identifies it; each write has its own body.

@@ -2,34 +2,34 @@
 // apply` and `kubectl delete`. Before an apply, stand-ins are created for what the manifests expect
 // to exist, such as the CRD of a ServiceMonitor.
 import { dirname, resolve } from 'node:path';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   ManifestError,
   readManifests,
   type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { adminName } from '../../../apiserver/pki/pki.js';
-import { Applier, type ApplierOptions } from '../../../client/apply/applier.js';
-import { openClient } from '../../../client/transport/http-transport.js';
-import { diagnosticsOf } from '../../../client/manifests/diagnosed-error.js';
-import { describeManifestError } from '../../../client/manifests/manifest-errors.js';
-import type { ManifestSet } from '../../../client/manifests/manifests.js';
-import { describeFailure } from '../../../client/describe-failure.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { findManifestFiles } from '../../../runtime/files/glob.js';
-import { toSource, type Rendering } from '../../repository/model/rendering.js';
-import { toApplicable } from '../../repository/overlay/render-overlay.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { expandFilename } from '../input/sources.js';
-import { provideStandIns } from '../prerequisites/stand-ins.js';
-import { withoutUnservedApis } from '../prerequisites/unserved-apis.js';
-import type { KustomizationFile } from '../rules/moments.js';
-import { labelOf, nameOf } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { localEndpoint } from './local-endpoint.js';
-import type { Project, StepError, StepInput, StepResult } from './step.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { adminName } from '../../../apiserver/pki/pki.ts';
+import { Applier, type ApplierOptions } from '../../../client/apply/applier.ts';
+import { openClient } from '../../../client/transport/http-transport.ts';
+import { diagnosticsOf } from '../../../client/manifests/diagnosed-error.ts';
+import { describeManifestError } from '../../../client/manifests/manifest-errors.ts';
+import type { ManifestSet } from '../../../client/manifests/manifests.ts';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { findManifestFiles } from '../../../runtime/files/glob.ts';
+import { toSource, type Rendering } from '../../repository/model/rendering.ts';
+import { toApplicable } from '../../repository/overlay/render-overlay.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { expandFilename } from '../input/sources.ts';
+import { provideStandIns } from '../prerequisites/stand-ins.ts';
+import { withoutUnservedApis } from '../prerequisites/unserved-apis.ts';
+import type { KustomizationFile } from '../rules/moments.ts';
+import { labelOf, nameOf } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { localEndpoint } from './local-endpoint.ts';
+import type { Project, StepError, StepInput, StepResult } from './step.ts';
 
 export const resultOf = (errors: readonly StepError[]): StepResult =>
   errors.length === 0 ? { ok: true } : { ok: false, errors };

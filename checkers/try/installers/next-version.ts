@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { listSubcharts, readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
-import { readChartMetadata } from '../../repository/helm/chart-files.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { listSubcharts, readYamlOrEmpty } from '../../repository/helm/chart-dependencies.ts';
+import { readChartMetadata } from '../../repository/helm/chart-files.ts';
 
 const increment = (digits: string): string =>
   String(BigInt(digits) + 1n).padStart(digits.length, '0');

@@ -1,16 +1,16 @@
 // The interface between the phases of `frontdesk try` and the tools that install a project.
 // chart.ts, manifests.ts and command.ts each build a `Project` from steps.
-import type { ObjectName, Source } from '../../report.js';
+import type { ObjectName, Source } from '../../report.ts';
 import type {
   AppliedManifests,
   FinishedCommand,
   RenderedKustomization,
   ToolError,
   UnappliedCrd,
-} from '../rules/moments.js';
-import type { RuleProblem, Target } from '../rules/rule.js';
-import type { OmittedPart } from '../trial/gitops-state.js';
-import type { Trial } from '../trial/trial.js';
+} from '../rules/moments.ts';
+import type { RuleProblem, Target } from '../rules/rule.ts';
+import type { OmittedPart } from '../trial/gitops-state.ts';
+import type { Trial } from '../trial/trial.ts';
 
 /** An error of a step's tool. It is reported unless findings explain it better. */
 export type StepError = ToolError & {

@@ -1,10 +1,10 @@
 // Compares the CRDs in a chart's `crds/` with those in the cluster.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { UnappliedCrd } from '../rules/moments.js';
-import type { Trial } from '../trial/trial.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { UnappliedCrd } from '../rules/moments.ts';
+import type { Trial } from '../trial/trial.ts';
 
 export async function findUnappliedCrds(
   { client }: Trial,

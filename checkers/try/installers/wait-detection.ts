@@ -7,8 +7,8 @@
 //      skips simulated time if an object is pending and a timer is due.
 //   3. If there was nothing to skip although Helm is waiting, `afterInspection` marks the wait as
 //      blocked. The command is stopped if it stays blocked for `maxBlockedMs`.
-import type { RecordedRequest } from '../../live/recorder.js';
-import { isHelmRequest, isRead } from '../snapshot/snapshot.js';
+import type { RecordedRequest } from '../../live/recorder.ts';
+import { isHelmRequest, isRead } from '../snapshot/snapshot.ts';
 
 export const pollIntervalMs = 20;
 /**

@@ -1,15 +1,15 @@
 // Applies the rules to an installed project, after the installation and again after the upgrade.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import type { StepInput } from '../installers/step.js';
-import { applyRules, checkObjects } from '../rules/apply-rules.js';
-import type { RunContext } from '../rules/moments.js';
-import type { RuleProblem } from '../rules/rule.js';
-import { podOf } from '../snapshot/pods.js';
-import type { ClusterState } from '../snapshot/readiness.js';
-import type { Entry, Snapshot } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import type { StepInput } from '../installers/step.ts';
+import { applyRules, checkObjects } from '../rules/apply-rules.ts';
+import type { RunContext } from '../rules/moments.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import { podOf } from '../snapshot/pods.ts';
+import type { ClusterState } from '../snapshot/readiness.ts';
+import type { Entry, Snapshot } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
 
 interface CheckOptions {
   /** The inputs of the steps that have led to this state. */

@@ -1,22 +1,22 @@
 // With --base, decides which problems the change has caused, and what it leaves unchecked.
-import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { append } from '../../../runtime/collections/collections.js';
-import { groupKindOf } from '../../group-kind.js';
-import { describeObject, type ObjectName } from '../../report.js';
-import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
-import { generatedSuffix } from '../../repository/flux/flux-references.js';
-import { isFluxSource } from '../../repository/flux/flux-sources.js';
-import { hasStandInCrd } from '../prerequisites/stand-ins.js';
-import { isUnservedApi } from '../prerequisites/unserved-apis.js';
-import type { RuleProblem, Target } from '../rules/rule.js';
-import { wouldProvidePods } from '../rules/shared/creators.js';
-import { listObjects, nameOf, type Entry } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { distinct, identityOf, separateDowngraded } from '../trial/verdict.js';
-import type { PhaseContext, Results } from './phase.js';
+import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import { describeObject, type ObjectName } from '../../report.ts';
+import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.ts';
+import { generatedSuffix } from '../../repository/flux/flux-references.ts';
+import { isFluxSource } from '../../repository/flux/flux-sources.ts';
+import { hasStandInCrd } from '../prerequisites/stand-ins.ts';
+import { isUnservedApi } from '../prerequisites/unserved-apis.ts';
+import type { RuleProblem, Target } from '../rules/rule.ts';
+import { wouldProvidePods } from '../rules/shared/creators.ts';
+import { listObjects, nameOf, type Entry } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { distinct, identityOf, separateDowngraded } from '../trial/verdict.ts';
+import type { PhaseContext, Results } from './phase.ts';
 
 /** The name that kustomize has generated for an object changes with its content. */
 const stableNameOf = (object: Target | undefined) =>

@@ -1,12 +1,12 @@
 // The phase `drain` evicts one Pod of each workload in a dry run, as a Node drain would.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { isPodReady, type Pod } from '../../../apiserver/kinds/objects.js';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { applyRules } from '../rules/apply-rules.js';
-import type { RuleProblem } from '../rules/rule.js';
-import { livePods } from '../snapshot/pods.js';
-import type { Entry, Snapshot } from '../snapshot/snapshot.js';
-import type { PhaseContext, PhaseResult } from './phase.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { isPodReady, type Pod } from '../../../apiserver/kinds/objects.ts';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { applyRules } from '../rules/apply-rules.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import { livePods } from '../snapshot/pods.ts';
+import type { Entry, Snapshot } from '../snapshot/snapshot.ts';
+import type { PhaseContext, PhaseResult } from './phase.ts';
 
 export async function drain({ trial, before }: PhaseContext): Promise<PhaseResult> {
   const { snapshot } = before;

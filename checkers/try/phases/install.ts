@@ -1,15 +1,15 @@
 // The phase `install` applies the manifests of `-f`, and then installs the project. If the plan has
 // an old version, it installs that, and the phase `upgrade` leads to the current one.
-import type { Plan } from '../installers/plan.js';
-import type { ProjectStep, StepInput } from '../installers/step.js';
-import { provideDeclaredApis } from '../prerequisites/stand-ins.js';
-import { applyRules } from '../rules/apply-rules.js';
-import type { Trial } from '../trial/trial.js';
-import { checkInstalled, describeObjectChecks } from './check-installed.js';
-import { findDowngraded } from './compare-with-base.js';
-import { stoppedAtFailure, type PhaseResult } from './phase.js';
-import { oldVersionPrefix, runStep, type StepEnd } from './run-step.js';
-import { waitForProject } from './wait-for-project.js';
+import type { Plan } from '../installers/plan.ts';
+import type { ProjectStep, StepInput } from '../installers/step.ts';
+import { provideDeclaredApis } from '../prerequisites/stand-ins.ts';
+import { applyRules } from '../rules/apply-rules.ts';
+import type { Trial } from '../trial/trial.ts';
+import { checkInstalled, describeObjectChecks } from './check-installed.ts';
+import { findDowngraded } from './compare-with-base.ts';
+import { stoppedAtFailure, type PhaseResult } from './phase.ts';
+import { oldVersionPrefix, runStep, type StepEnd } from './run-step.ts';
+import { waitForProject } from './wait-for-project.ts';
 
 export async function install(trial: Trial, plan: Plan): Promise<PhaseResult> {
   const preparation = await prepare(trial, plan);

@@ -1,13 +1,13 @@
 // The input and the result of a phase.
-import type { ObjectName } from '../../report.js';
-import type { Plan } from '../installers/plan.js';
-import type { StepInput } from '../installers/step.js';
-import type { RuleProblem } from '../rules/rule.js';
-import type { ClusterState } from '../snapshot/readiness.js';
-import type { Snapshot } from '../snapshot/snapshot.js';
-import type { RunError } from '../trial/step-log.js';
-import type { Trial } from '../trial/trial.js';
-import type { TryChanges, TryCommand } from '../types.js';
+import type { ObjectName } from '../../report.ts';
+import type { Plan } from '../installers/plan.ts';
+import type { StepInput } from '../installers/step.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import type { ClusterState } from '../snapshot/readiness.ts';
+import type { Snapshot } from '../snapshot/snapshot.ts';
+import type { RunError } from '../trial/step-log.ts';
+import type { Trial } from '../trial/trial.ts';
+import type { TryChanges, TryCommand } from '../types.ts';
 
 /** The results of one or more phases. */
 export interface Results {

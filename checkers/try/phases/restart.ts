@@ -1,28 +1,28 @@
 // The phase `restart` restarts each workload as `kubectl rollout restart` does, to see whether a
 // rollout can finish.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
 import {
   getBool,
   getInt,
   getObject,
   getOptionalInt,
   getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { applyRules } from '../rules/apply-rules.js';
-import { rolloutStuckRule } from '../rules/later-phases/rollout-stuck.js';
-import type { Rollout } from '../rules/moments.js';
-import { problemOf, type RuleProblem } from '../rules/rule.js';
-import { podOf, rolloutKinds } from '../snapshot/pods.js';
-import { findUnready, readinessOf } from '../snapshot/readiness.js';
-import type { Snapshot } from '../snapshot/snapshot.js';
-import { labelOf, nameOf, type Entry } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import type { Readiness } from '../types.js';
-import { admitPod } from './check-installed.js';
-import type { PhaseContext, PhaseResult } from './phase.js';
-import { finishRollouts } from './wait-for-project.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { applyRules } from '../rules/apply-rules.ts';
+import { rolloutStuckRule } from '../rules/later-phases/rollout-stuck.ts';
+import type { Rollout } from '../rules/moments.ts';
+import { problemOf, type RuleProblem } from '../rules/rule.ts';
+import { podOf, rolloutKinds } from '../snapshot/pods.ts';
+import { findUnready, readinessOf } from '../snapshot/readiness.ts';
+import type { Snapshot } from '../snapshot/snapshot.ts';
+import { labelOf, nameOf, type Entry } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import type { Readiness } from '../types.ts';
+import { admitPod } from './check-installed.ts';
+import type { PhaseContext, PhaseResult } from './phase.ts';
+import { finishRollouts } from './wait-for-project.ts';
 
 export async function restart({ trial, before, earlier }: PhaseContext): Promise<PhaseResult> {
   const run = trial.runContext(trial.clock.monotonic());

@@ -1,9 +1,9 @@
 // The phase `rollback` runs `helm rollback` to the revision that the upgrade started from.
 import assert from 'node:assert/strict';
-import { applyRules } from '../rules/apply-rules.js';
-import { latestRevisionOf } from '../snapshot/helm.js';
-import { stoppedAtFailure, type PhaseContext, type PhaseResult } from './phase.js';
-import { runStep } from './run-step.js';
+import { applyRules } from '../rules/apply-rules.ts';
+import { latestRevisionOf } from '../snapshot/helm.ts';
+import { stoppedAtFailure, type PhaseContext, type PhaseResult } from './phase.ts';
+import { runStep } from './run-step.ts';
 
 export async function rollback({ trial, plan, earlier }: PhaseContext): Promise<PhaseResult> {
   const { releaseName, rollBackTo } = plan.project;

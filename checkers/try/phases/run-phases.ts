@@ -1,22 +1,22 @@
 // Runs the phases of a trial in order, and adds up their results.
-import { describeObject } from '../../report.js';
-import type { Plan } from '../installers/plan.js';
-import { applyRules } from '../rules/apply-rules.js';
-import { hookFailedRule } from '../rules/installation/hook-failed.js';
-import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
-import { workloadNotReadyRule } from '../rules/installation/statuses.js';
-import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
-import type { RuleProblem } from '../rules/rule.js';
-import type { Trial } from '../trial/trial.js';
-import type { TryPhase, TryPhaseResult } from '../types.js';
-import { compareWithBase } from './compare-with-base.js';
-import { drain } from './drain.js';
-import { install } from './install.js';
-import { addResults, type PhaseResult, type Results } from './phase.js';
-import { restart } from './restart.js';
-import { rollback } from './rollback.js';
-import { uninstall } from './uninstall.js';
-import { upgrade } from './upgrade.js';
+import { describeObject } from '../../report.ts';
+import type { Plan } from '../installers/plan.ts';
+import { applyRules } from '../rules/apply-rules.ts';
+import { hookFailedRule } from '../rules/installation/hook-failed.ts';
+import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.ts';
+import { workloadNotReadyRule } from '../rules/installation/statuses.ts';
+import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import type { Trial } from '../trial/trial.ts';
+import type { TryPhase, TryPhaseResult } from '../types.ts';
+import { compareWithBase } from './compare-with-base.ts';
+import { drain } from './drain.ts';
+import { install } from './install.ts';
+import { addResults, type PhaseResult, type Results } from './phase.ts';
+import { restart } from './restart.ts';
+import { rollback } from './rollback.ts';
+import { uninstall } from './uninstall.ts';
+import { upgrade } from './upgrade.ts';
 
 const laterPhases = { upgrade, restart, drain, rollback, uninstall };
 

@@ -1,18 +1,18 @@
 // Runs one step of a project, such as `helm upgrade`, and reports its failure to the trial. If
 // findings explain the failure, they replace the tool's error. For example, a failed pre-upgrade
 // Job gives a `hook-failed` finding. Any other error is reported as the tool printed it.
-import type { ObjectName, Source } from '../../report.js';
-import type { ProjectStep, StepError, StepInput } from '../installers/step.js';
-import { ignorableNames } from '../rules/all-rules.js';
-import { applyRules, checkNewHooks } from '../rules/apply-rules.js';
-import { invalidIgnoreRule } from '../rules/installation/invalid-ignore.js';
-import { problemOf, type RuleProblem, type Target } from '../rules/rule.js';
-import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.js';
-import { findRejectedWrites, type RejectedWrite } from '../snapshot/rejected-writes.js';
-import type { Snapshot } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import type { TryPhase } from '../types.js';
-import { objectRunContext } from './check-installed.js';
+import type { ObjectName, Source } from '../../report.ts';
+import type { ProjectStep, StepError, StepInput } from '../installers/step.ts';
+import { ignorableNames } from '../rules/all-rules.ts';
+import { applyRules, checkNewHooks } from '../rules/apply-rules.ts';
+import { invalidIgnoreRule } from '../rules/installation/invalid-ignore.ts';
+import { problemOf, type RuleProblem, type Target } from '../rules/rule.ts';
+import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.ts';
+import { findRejectedWrites, type RejectedWrite } from '../snapshot/rejected-writes.ts';
+import type { Snapshot } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import type { TryPhase } from '../types.ts';
+import { objectRunContext } from './check-installed.ts';
 
 /** Helm joins the errors of several objects with this text. */
 const helmSeparator = ' && ';

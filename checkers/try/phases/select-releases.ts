@@ -1,11 +1,11 @@
 // With --only-changed or --base, narrows the run to the change before the first phase. Each version is
 // read in a cluster of its own, because a project that is a chart has objects only once it is installed.
-import type { TrySettings } from '../input/options.js';
-import { findUnchangedReleases, type Survey } from '../installers/gitops/changed-releases.js';
-import type { Plan } from '../installers/plan.js';
-import type { Trial } from '../trial/trial.js';
-import type { TryPhase } from '../types.js';
-import { withTrial } from './with-trial.js';
+import type { TrySettings } from '../input/options.ts';
+import { findUnchangedReleases, type Survey } from '../installers/gitops/changed-releases.ts';
+import type { Plan } from '../installers/plan.ts';
+import type { Trial } from '../trial/trial.ts';
+import type { TryPhase } from '../types.ts';
+import { withTrial } from './with-trial.ts';
 
 /** A change to a running cluster neither drains nor uninstalls it. */
 const phasesOfChange: readonly TryPhase[] = ['install', 'upgrade', 'restart'];

@@ -1,15 +1,15 @@
 // The phase `uninstall` removes the project, and lists what stays behind.
-import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isTerminating } from '../../../apiserver/kinds/objects.js';
-import type { ObjectName } from '../../report.js';
-import { isAccepted } from '../prerequisites/is-accepted.js';
-import { applyRules, checkNewHooks } from '../rules/apply-rules.js';
-import { findWaitingFinalizers } from '../rules/later-phases/deletion-hangs.js';
-import { nameOf, type Entry, type Snapshot } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { objectRunContext } from './check-installed.js';
-import { stoppedAtFailure, type PhaseContext, type PhaseResult } from './phase.js';
-import { runStep } from './run-step.js';
+import { isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isTerminating } from '../../../apiserver/kinds/objects.ts';
+import type { ObjectName } from '../../report.ts';
+import { isAccepted } from '../prerequisites/is-accepted.ts';
+import { applyRules, checkNewHooks } from '../rules/apply-rules.ts';
+import { findWaitingFinalizers } from '../rules/later-phases/deletion-hangs.ts';
+import { nameOf, type Entry, type Snapshot } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { objectRunContext } from './check-installed.ts';
+import { stoppedAtFailure, type PhaseContext, type PhaseResult } from './phase.ts';
+import { runStep } from './run-step.ts';
 
 export async function uninstall({
   trial,

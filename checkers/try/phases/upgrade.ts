@@ -1,26 +1,26 @@
 // The phase `upgrade` leads from the old version to the current one. Without an old version, it
 // upgrades the current one to a copy of itself.
-import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { TrySettings } from '../input/options.js';
-import { listOf } from '../input/values-files.js';
-import { applyRules } from '../rules/apply-rules.js';
+import { isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { TrySettings } from '../input/options.ts';
+import { listOf } from '../input/values-files.ts';
+import { applyRules } from '../rules/apply-rules.ts';
 import {
   checkReplacedSecrets,
   describeUncheckedSecrets,
-} from '../rules/later-phases/config-changes.js';
-import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.js';
-import type { Rollout, RunContext } from '../rules/moments.js';
-import type { RuleProblem } from '../rules/rule.js';
-import { describeChanges, findRolledOut } from '../snapshot/changes.js';
-import { findUnready, hasSucceeded, type ClusterState } from '../snapshot/readiness.js';
-import type { Snapshot } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { compareWithOldVersion } from '../trial/verdict.js';
-import { checkInstalled, describeObjectChecks } from './check-installed.js';
-import { describeUnprunedObjects, describeUnvalidatedChanges } from './compare-with-base.js';
-import { stoppedAtFailure, type PhaseContext, type PhaseResult, type Results } from './phase.js';
-import { runStep } from './run-step.js';
-import { finishRollouts, waitForProject } from './wait-for-project.js';
+} from '../rules/later-phases/config-changes.ts';
+import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.ts';
+import type { Rollout, RunContext } from '../rules/moments.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import { describeChanges, findRolledOut } from '../snapshot/changes.ts';
+import { findUnready, hasSucceeded, type ClusterState } from '../snapshot/readiness.ts';
+import type { Snapshot } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { compareWithOldVersion } from '../trial/verdict.ts';
+import { checkInstalled, describeObjectChecks } from './check-installed.ts';
+import { describeUnprunedObjects, describeUnvalidatedChanges } from './compare-with-base.ts';
+import { stoppedAtFailure, type PhaseContext, type PhaseResult, type Results } from './phase.ts';
+import { runStep } from './run-step.ts';
+import { finishRollouts, waitForProject } from './wait-for-project.ts';
 
 /** An autoscaler scales down after five minutes by default. */
 const autoscalerDelayMs = 330_000;

@@ -1,13 +1,13 @@
 // Waits for the workloads of a project. If one hangs on something that the user's cluster is assumed
 // to have, the trial gets that too, so that an assumption never stands in for a workload's readiness.
-import { provideDevices } from '../prerequisites/provide-devices.js';
-import { provideSpareNodes } from '../prerequisites/provide-nodes.js';
-import { provideAssumedObjects } from '../prerequisites/stubs.js';
-import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.js';
-import type { Rollout } from '../rules/moments.js';
-import { findUnready, type ClusterState } from '../snapshot/readiness.js';
-import type { Entry, Snapshot } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
+import { provideDevices } from '../prerequisites/provide-devices.ts';
+import { provideSpareNodes } from '../prerequisites/provide-nodes.ts';
+import { provideAssumedObjects } from '../prerequisites/stubs.ts';
+import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.ts';
+import type { Rollout } from '../rules/moments.ts';
+import { findUnready, type ClusterState } from '../snapshot/readiness.ts';
+import type { Entry, Snapshot } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
 
 export async function waitForProject(trial: Trial): Promise<ClusterState> {
   const state = await trial.waitForWorkloads();

@@ -1,15 +1,15 @@
 // Starts the temporary cluster for a run of `frontdesk try`, passes it to a callback as a `Trial`,
 // and stops it again.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.js';
-import { startCheckedCluster } from '../../live/checked-cluster.js';
-import { skipsWebhooks, type TrySettings } from '../input/options.js';
-import { listOf } from '../input/values-files.js';
-import { provideStubs } from '../prerequisites/stubs.js';
-import { serviceRange } from '../prerequisites/provide-addresses.js';
-import { provideVolumes } from '../prerequisites/provide-volumes.js';
-import { Trial } from '../trial/trial.js';
-import { reportedRelease } from '../versions/version-check.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.ts';
+import { startCheckedCluster } from '../../live/checked-cluster.ts';
+import { skipsWebhooks, type TrySettings } from '../input/options.ts';
+import { listOf } from '../input/values-files.ts';
+import { provideStubs } from '../prerequisites/stubs.ts';
+import { serviceRange } from '../prerequisites/provide-addresses.ts';
+import { provideVolumes } from '../prerequisites/provide-volumes.ts';
+import { Trial } from '../trial/trial.ts';
+import { reportedRelease } from '../versions/version-check.ts';
 
 /** The cluster runs until `use` has finished. `onStart` runs before the first request. */
 export async function withTrial<T>(

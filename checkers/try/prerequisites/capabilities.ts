@@ -1,9 +1,9 @@
 // Lists the APIs of the run's cluster as a Helm chart finds them in `.Capabilities.APIVersions`, such
 // as `apps/v1` and `apps/v1/Deployment`.
-import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
-import { capabilitiesOf } from '../../repository/helm/api-versions.js';
-import type { Trial } from '../trial/trial.js';
-import { reportedRelease } from '../versions/version-check.js';
+import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.ts';
+import { capabilitiesOf } from '../../repository/helm/api-versions.ts';
+import type { Trial } from '../trial/trial.ts';
+import { reportedRelease } from '../versions/version-check.ts';
 
 /** Leaves out the APIs that the Kubernetes release of --kubernetes-version does not have. */
 export function servedCapabilities(

@@ -1,5 +1,5 @@
 // A stand-in is made from the project's own names and labels, which may be invalid.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
 
 /** Resolves to false if the server rejects the object for its content. Any other error is thrown. */
 export async function isAccepted(write: Promise<unknown>): Promise<boolean> {

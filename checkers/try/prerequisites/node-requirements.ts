@@ -10,15 +10,15 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { meetsRequirement } from '../../../controllers/framework/reconcile/node-matching.js';
-import { closestTo } from '../../../runtime/text/suggest.js';
-import { otherPlatforms } from '../rules/installation/no-matching-node.js';
-import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
-import { correctTypo } from '../../suggest-name.js';
-import { podSpecOfManifest } from '../snapshot/pods.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { ownValue } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { meetsRequirement } from '../../../controllers/framework/reconcile/node-matching.ts';
+import { closestTo } from '../../../runtime/text/suggest.ts';
+import { otherPlatforms } from '../rules/installation/no-matching-node.ts';
+import { correctLabelKey, type Labels } from '../rules/shared/labels.ts';
+import { correctTypo } from '../../suggest-name.ts';
+import { podSpecOfManifest } from '../snapshot/pods.ts';
 
 interface Requirement {
   readonly key: string;

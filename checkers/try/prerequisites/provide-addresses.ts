@@ -6,11 +6,11 @@ import {
   getObjects,
   getString,
   getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { objectRejectedRule } from '../rules/later-phases/rejections.js';
-import type { Trial } from '../trial/trial.js';
-import { isAccepted } from './is-accepted.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { objectRejectedRule } from '../rules/later-phases/rejections.ts';
+import type { Trial } from '../trial/trial.ts';
+import { isAccepted } from './is-accepted.ts';
 
 /** The server's default range holds only 253 Services. */
 export const serviceRange = '10.0.0.0/16';

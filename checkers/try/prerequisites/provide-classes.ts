@@ -8,16 +8,16 @@ import {
   getObject,
   getObjects,
   getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { provisionedByAnnotation } from '../../../controllers/volumes/matching.js';
-import { groupKindOf, isKind } from '../../group-kind.js';
-import { standInAnnotation } from '../../live/unknown-kinds.js';
-import { missingClassRule } from '../rules/installation/missing-objects.js';
-import { unknownValue } from '../rules/shared/absence.js';
-import { correctTypo, findSimilarName } from '../../suggest-name.js';
-import { podSpecOfManifest } from '../snapshot/pods.js';
-import type { Trial } from '../trial/trial.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { provisionedByAnnotation } from '../../../controllers/volumes/matching.ts';
+import { groupKindOf, isKind } from '../../group-kind.ts';
+import { standInAnnotation } from '../../live/unknown-kinds.ts';
+import { missingClassRule } from '../rules/installation/missing-objects.ts';
+import { unknownValue } from '../rules/shared/absence.ts';
+import { correctTypo, findSimilarName } from '../../suggest-name.ts';
+import { podSpecOfManifest } from '../snapshot/pods.ts';
+import type { Trial } from '../trial/trial.ts';
 
 interface ClassKind {
   readonly apiVersion: string;

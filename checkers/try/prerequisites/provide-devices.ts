@@ -1,14 +1,14 @@
 // Gives the simulated Nodes the device resources that a project asks for, such as `nvidia.com/gpu`,
 // because a device plugin in the user's real cluster probably advertises them.
 // https://kubernetes.io/docs/concepts/extend-kubernetes/compute-storage-net/device-plugins/
-import { getObject, getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { anyDeviceAnnotation } from '../../../simulation/scheduler/select-node.js';
-import { noMatchingNodeRule } from '../rules/installation/no-matching-node.js';
-import { podSpecOfManifest } from '../snapshot/pods.js';
-import type { Trial } from '../trial/trial.js';
-import { isAccepted } from './is-accepted.js';
-import { definesNodes } from './provide-nodes.js';
+import { getObject, getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { anyDeviceAnnotation } from '../../../simulation/scheduler/select-node.ts';
+import { noMatchingNodeRule } from '../rules/installation/no-matching-node.ts';
+import { podSpecOfManifest } from '../snapshot/pods.ts';
+import type { Trial } from '../trial/trial.ts';
+import { isAccepted } from './is-accepted.ts';
+import { definesNodes } from './provide-nodes.ts';
 
 /** The number of the user's devices is unknown, so each Node gets enough for any workload. */
 const capacity = '1Pi';

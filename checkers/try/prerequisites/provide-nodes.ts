@@ -3,17 +3,17 @@
 // label, and the run reports that they were added. A label that looks like a typo gets no Nodes.
 //
 // A `Term` is a list of label requirements that one Node must all meet, as in `nodeSelectorTerms`.
-import { valueAt } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
-import { buildNode } from '../../../simulation/nodes.js';
-import { standInAnnotation } from '../../live/unknown-kinds.js';
-import { missingTopologyKey, noMatchingNodeRule } from '../rules/installation/no-matching-node.js';
-import { isScheduled, podsOf } from '../rules/later-phases/rollout-stuck.js';
-import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
-import type { Entry, Snapshot } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { isAccepted } from './is-accepted.js';
+import { valueAt } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { buildNode } from '../../../simulation/nodes.ts';
+import { standInAnnotation } from '../../live/unknown-kinds.ts';
+import { missingTopologyKey, noMatchingNodeRule } from '../rules/installation/no-matching-node.ts';
+import { isScheduled, podsOf } from '../rules/later-phases/rollout-stuck.ts';
+import { correctLabelKey, type Labels } from '../rules/shared/labels.ts';
+import type { Entry, Snapshot } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { isAccepted } from './is-accepted.ts';
 import {
   excludesPods,
   fitsTerm,
@@ -23,7 +23,7 @@ import {
   nodeTermsOf,
   requiredTopologyKeysOf,
   type Term,
-} from './node-requirements.js';
+} from './node-requirements.ts';
 
 const maxNodesForReplicas = 100;
 

@@ -1,12 +1,12 @@
 // With --base, a claim of the base that names a PersistentVolume outside the project is assumed to be
 // bound, as it is if another tool has created the volume. Only a bound claim may grow, and only its
 // Pods can start. A claim that the change adds gets no stand-in.
-import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { standInAnnotation } from '../../live/unknown-kinds.js';
-import { missingVolumeRule } from '../rules/installation/missing-objects.js';
-import { toEntry } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
+import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { standInAnnotation } from '../../live/unknown-kinds.ts';
+import { missingVolumeRule } from '../rules/installation/missing-objects.ts';
+import { toEntry } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
 
 const volumeType = { apiVersion: 'v1', kind: 'PersistentVolume' };
 

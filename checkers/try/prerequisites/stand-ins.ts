@@ -2,31 +2,31 @@
 // to find in the user's real cluster. For example, a chart with a ServiceMonitor gets a generated
 // CRD that accepts any content, so that the installation can go on. Each stand-in is reported to
 // the trial.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
-import { sleep } from '../../../runtime/time/clock.js';
-import { keepProcessAlive } from '../../../runtime/process/keep-process-alive.js';
-import { groupKindOf, isKind, type GroupKind } from '../../group-kind.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { isCrd, isNamespace } from '../../../client/apply/apply-order.ts';
+import { sleep } from '../../../runtime/time/clock.ts';
+import { keepProcessAlive } from '../../../runtime/process/keep-process-alive.ts';
+import { groupKindOf, isKind, type GroupKind } from '../../group-kind.ts';
 import {
   findUnknownKinds,
   standInAnnotation,
   standInCrd,
   type UnknownKind,
-} from '../../live/unknown-kinds.js';
-import { capabilitiesOfCrd, formatApi, isCustomApi } from '../../repository/helm/api-versions.js';
-import { unknownKindRule } from '../rules/installation/cluster-apis.js';
-import { missingNamespaceRule } from '../rules/installation/missing-objects.js';
-import { unknownValue } from '../rules/shared/absence.js';
-import { correctTypo } from '../../suggest-name.js';
-import { isStub } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { servedCapabilities } from './capabilities.js';
-import { provideAddresses } from './provide-addresses.js';
-import { provideClasses } from './provide-classes.js';
-import { provideDevices } from './provide-devices.js';
-import { provideNodes } from './provide-nodes.js';
+} from '../../live/unknown-kinds.ts';
+import { capabilitiesOfCrd, formatApi, isCustomApi } from '../../repository/helm/api-versions.ts';
+import { unknownKindRule } from '../rules/installation/cluster-apis.ts';
+import { missingNamespaceRule } from '../rules/installation/missing-objects.ts';
+import { unknownValue } from '../rules/shared/absence.ts';
+import { correctTypo } from '../../suggest-name.ts';
+import { isStub } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { servedCapabilities } from './capabilities.ts';
+import { provideAddresses } from './provide-addresses.ts';
+import { provideClasses } from './provide-classes.ts';
+import { provideDevices } from './provide-devices.ts';
+import { provideNodes } from './provide-nodes.ts';
 
 /** Resolves to true if it has added a CRD or a Namespace, so that a failed step is worth repeating. */
 export const provideStandIns = (trial: Trial, objects: readonly KubeObject[]): Promise<boolean> =>

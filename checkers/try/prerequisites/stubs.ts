@@ -2,16 +2,16 @@
 // With --simulation-strict, a Pod waits for its Secrets and ConfigMaps, and a flag such as `--ignore
 // missing-secret:Secret/db` declares that something creates one at run time. A Pod always needs its
 // ServiceAccount and claims, which a source that was not rendered may deliver.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { requiredReferences } from '../../../simulation/kubelet/references.js';
-import { applyRules } from '../rules/apply-rules.js';
-import { missingConfigMapRule, missingSecretRule } from '../rules/installation/missing-objects.js';
-import type { Target } from '../rules/rule.js';
-import { unrenderedSourceProvides } from '../rules/shared/absence-assumptions.js';
-import { unknownValueIsValid } from '../rules/shared/hidden-values.js';
-import { podOf } from '../snapshot/pods.js';
-import { findUnready, type ClusterState } from '../snapshot/readiness.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { requiredReferences } from '../../../simulation/kubelet/references.ts';
+import { applyRules } from '../rules/apply-rules.ts';
+import { missingConfigMapRule, missingSecretRule } from '../rules/installation/missing-objects.ts';
+import type { Target } from '../rules/rule.ts';
+import { unrenderedSourceProvides } from '../rules/shared/absence-assumptions.ts';
+import { unknownValueIsValid } from '../rules/shared/hidden-values.ts';
+import { podOf } from '../snapshot/pods.ts';
+import { findUnready, type ClusterState } from '../snapshot/readiness.ts';
 import {
   findRoot,
   isStub,
@@ -19,10 +19,10 @@ import {
   stubAnnotation,
   toEntry,
   type Entry,
-} from '../snapshot/snapshot.js';
-import { Subject } from '../snapshot/subject.js';
-import type { Trial } from '../trial/trial.js';
-import { isAccepted } from './is-accepted.js';
+} from '../snapshot/snapshot.ts';
+import { Subject } from '../snapshot/subject.ts';
+import type { Trial } from '../trial/trial.ts';
+import { isAccepted } from './is-accepted.ts';
 
 const annotations = { [stubAnnotation]: 'true' };
 

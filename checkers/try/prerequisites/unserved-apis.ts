@@ -1,10 +1,10 @@
 // Kubernetes has alpha and beta APIs that a cluster can switch on, and that frontdesk does not serve.
 // Their objects are left out with a note, in place of the error for an unknown kind.
 // https://kubernetes.io/docs/reference/using-api/#enabling-or-disabling
-import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { unknownKindRule } from '../rules/installation/cluster-apis.js';
-import type { Trial } from '../trial/trial.js';
+import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { unknownKindRule } from '../rules/installation/cluster-apis.ts';
+import type { Trial } from '../trial/trial.ts';
 
 const admissionPolicies = ['MutatingAdmissionPolicy', 'MutatingAdmissionPolicyBinding'];
 const deviceKinds = ['DeviceClass', 'ResourceClaim', 'ResourceClaimTemplate', 'ResourceSlice'];

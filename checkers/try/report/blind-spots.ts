@@ -1,9 +1,9 @@
 // Lists what the rules cannot decide about an installation, for the "Not checked" section of the
 // report.
-import { allRules } from '../rules/all-rules.js';
-import { hasFailed, Workloads } from '../snapshot/readiness.js';
-import { listObjects, type Entry, type Snapshot } from '../snapshot/snapshot.js';
-import { Subject } from '../snapshot/subject.js';
+import { allRules } from '../rules/all-rules.ts';
+import { hasFailed, Workloads } from '../snapshot/readiness.ts';
+import { listObjects, type Entry, type Snapshot } from '../snapshot/snapshot.ts';
+import { Subject } from '../snapshot/subject.ts';
 
 /**
  * Finds the workloads that were deleted before they were ready. Those that had failed are left out,

@@ -1,21 +1,21 @@
 // Puts the results and the verdict of a run into the public form of its report.
-import { append } from '../../../runtime/collections/collections.js';
-import { groupKindOf } from '../../group-kind.js';
-import { addClusterSecrets } from '../../live/cluster-secrets.js';
-import { describeObject, type Source } from '../../report.js';
-import { hideSecrets } from '../../repository/secrets/hide-secrets.js';
-import { defaultPhases } from '../input/option-table.js';
-import type { Plan } from '../installers/plan.js';
-import { judgePhases } from '../phases/run-phases.js';
-import { hasStandInCrd } from '../prerequisites/stand-ins.js';
-import type { ComparedResults } from '../side-installations/side-installations.js';
-import type { ClusterState } from '../snapshot/readiness.js';
-import { nameOf } from '../snapshot/snapshot.js';
-import { mainFileOf } from '../trial/origins.js';
-import type { Trial } from '../trial/trial.js';
-import type { TryVerdict } from '../trial/verdict.js';
-import type { TryFinding, TryReport, TryWorkload } from '../types.js';
-import { describeCoverage } from './coverage.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import { addClusterSecrets } from '../../live/cluster-secrets.ts';
+import { describeObject, type Source } from '../../report.ts';
+import { hideSecrets } from '../../repository/secrets/hide-secrets.ts';
+import { defaultPhases } from '../input/option-table.ts';
+import type { Plan } from '../installers/plan.ts';
+import { judgePhases } from '../phases/run-phases.ts';
+import { hasStandInCrd } from '../prerequisites/stand-ins.ts';
+import type { ComparedResults } from '../side-installations/side-installations.ts';
+import type { ClusterState } from '../snapshot/readiness.ts';
+import { nameOf } from '../snapshot/snapshot.ts';
+import { mainFileOf } from '../trial/origins.ts';
+import type { Trial } from '../trial/trial.ts';
+import type { TryVerdict } from '../trial/verdict.ts';
+import type { TryFinding, TryReport, TryWorkload } from '../types.ts';
+import { describeCoverage } from './coverage.ts';
 
 const simulationNotice = 'No container ran: the Pods were simulated.';
 

@@ -1,14 +1,14 @@
 // Builds the "Checked" and "Not checked" sections of the report, so that a user knows what a
 // passing run does not prove. For example, a project with a Role gets a line that RBAC verbs were
 // not checked.
-import type { Coverage } from '../../report.js';
-import { defaultPhases } from '../input/option-table.js';
-import type { Plan } from '../installers/plan.js';
-import { isWebhookConfiguration } from '../rules/installation/webhooks.js';
-import type { ComparedResults } from '../side-installations/side-installations.js';
-import type { Entry } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
-import { describeBlindSpots } from './blind-spots.js';
+import type { Coverage } from '../../report.ts';
+import { defaultPhases } from '../input/option-table.ts';
+import type { Plan } from '../installers/plan.ts';
+import { isWebhookConfiguration } from '../rules/installation/webhooks.ts';
+import type { ComparedResults } from '../side-installations/side-installations.ts';
+import type { Entry } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
+import { describeBlindSpots } from './blind-spots.ts';
 
 export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResults): Coverage {
   const snapshot = results.installed?.snapshot;

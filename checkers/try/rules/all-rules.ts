@@ -1,31 +1,31 @@
 // The list of all rules. At each moment, their checks run in this order, and the reference has it
 // too.
-import { claimNotMountedRule } from './installation/claim-not-mounted.js';
-import { kubernetesVersionRule, unknownKindRule } from './installation/cluster-apis.js';
-import { containerAlwaysFailsRule } from './installation/container-always-fails.js';
+import { claimNotMountedRule } from './installation/claim-not-mounted.ts';
+import { kubernetesVersionRule, unknownKindRule } from './installation/cluster-apis.ts';
+import { containerAlwaysFailsRule } from './installation/container-always-fails.ts';
 import {
   containerCannotStartRule,
   invalidCommandRule,
   unsafeSysctlRule,
-} from './installation/containers.js';
-import { customReferenceRule } from './installation/custom-reference.js';
+} from './installation/containers.ts';
+import { customReferenceRule } from './installation/custom-reference.ts';
 import {
   deliveryFailedRule,
   impossibleOrderRule,
   misspelledFieldRule,
-} from './installation/deliveries.js';
-import { hookFailedRule } from './installation/hook-failed.js';
-import { imageNotMatchedRule } from './installation/image-not-matched.js';
+} from './installation/deliveries.ts';
+import { hookFailedRule } from './installation/hook-failed.ts';
+import { imageNotMatchedRule } from './installation/image-not-matched.ts';
 import {
   duplicateObjectRule,
   missingPathRule,
   nothingCreatedRule,
   skippedDirectoryRule,
   tooLargeForApplyRule,
-} from './installation/inputs.js';
-import { invalidIgnoreRule } from './installation/invalid-ignore.js';
-import { labelInPeerSelectorRule } from './installation/label-in-peer-selector.js';
-import { missingKeyRule } from './installation/missing-key.js';
+} from './installation/inputs.ts';
+import { invalidIgnoreRule } from './installation/invalid-ignore.ts';
+import { labelInPeerSelectorRule } from './installation/label-in-peer-selector.ts';
+import { missingKeyRule } from './installation/missing-key.ts';
 import {
   missingClaimRule,
   missingClassRule,
@@ -37,62 +37,62 @@ import {
   missingServiceAccountRule,
   missingServiceRule,
   missingVolumeRule,
-} from './installation/missing-objects.js';
-import { missingPortRule } from './installation/missing-port.js';
-import { missingScaleTargetRule } from './installation/missing-scale-target.js';
-import { needsPostInstallHookRule } from './installation/needs-post-install-hook.js';
-import { noMatchingNodeRule } from './installation/no-matching-node.js';
-import { podRejectedRule } from './installation/pod-rejected.js';
-import { policyBlocksServiceRule } from './installation/policy-blocks-service.js';
-import { releaseOwnsNamespaceRule } from './installation/release-owns-namespace.js';
-import { ruleGrantsNothingRule } from './installation/rule-grants-nothing.js';
-import { secondReleaseConflictsRule } from './installation/second-release-conflicts.js';
-import { selectorMatchesNothingRule } from './installation/selector-matches-nothing.js';
-import { serverWarningRule } from './installation/server-warning.js';
-import { serviceSelectsTooMuchRule, undeclaredPortRule } from './installation/service-ports.js';
+} from './installation/missing-objects.ts';
+import { missingPortRule } from './installation/missing-port.ts';
+import { missingScaleTargetRule } from './installation/missing-scale-target.ts';
+import { needsPostInstallHookRule } from './installation/needs-post-install-hook.ts';
+import { noMatchingNodeRule } from './installation/no-matching-node.ts';
+import { podRejectedRule } from './installation/pod-rejected.ts';
+import { policyBlocksServiceRule } from './installation/policy-blocks-service.ts';
+import { releaseOwnsNamespaceRule } from './installation/release-owns-namespace.ts';
+import { ruleGrantsNothingRule } from './installation/rule-grants-nothing.ts';
+import { secondReleaseConflictsRule } from './installation/second-release-conflicts.ts';
+import { selectorMatchesNothingRule } from './installation/selector-matches-nothing.ts';
+import { serverWarningRule } from './installation/server-warning.ts';
+import { serviceSelectsTooMuchRule, undeclaredPortRule } from './installation/service-ports.ts';
 import {
   freshInstallationFailsRule,
   secondInstallationFailsRule,
-} from './installation/side-installation-fails.js';
+} from './installation/side-installation-fails.ts';
 import {
   chartNotRefreshedRule,
   sourceNotRenderedRule,
-} from './installation/source-not-rendered.js';
+} from './installation/source-not-rendered.ts';
 import {
   crdNotEstablishedRule,
   deletedWorkloadFailedRule,
   workloadNotReadyRule,
-} from './installation/statuses.js';
-import { unusedBehaviorRule } from './installation/unused-behavior-rule.js';
-import { variableNotExpandedRule } from './installation/variable-not-expanded.js';
-import { volumeMultiAttachRule } from './installation/volume-multi-attach.js';
-import { warningEventRule } from './installation/warning-event.js';
+} from './installation/statuses.ts';
+import { unusedBehaviorRule } from './installation/unused-behavior-rule.ts';
+import { variableNotExpandedRule } from './installation/variable-not-expanded.ts';
+import { volumeMultiAttachRule } from './installation/volume-multi-attach.ts';
+import { warningEventRule } from './installation/warning-event.ts';
 import {
   webhookBlocksOwnPodsRule,
   webhookNotCalledRule,
   webhookNotReadyRule,
-} from './installation/webhooks.js';
-import { secretReplacedRule, staleConfigRule } from './later-phases/config-changes.js';
-import { crdNotUpgradedRule } from './later-phases/crd-not-upgraded.js';
-import { dataLostRule } from './later-phases/data-lost.js';
-import { deletionHangsRule } from './later-phases/deletion-hangs.js';
-import { drainBlockedRule } from './later-phases/drain-blocked.js';
-import { namespaceDeletedRule } from './later-phases/namespace-deleted.js';
-import { noOldVersionRule } from './later-phases/no-old-version.js';
-import { objectDeletedRule } from './later-phases/object-deleted.js';
+} from './installation/webhooks.ts';
+import { secretReplacedRule, staleConfigRule } from './later-phases/config-changes.ts';
+import { crdNotUpgradedRule } from './later-phases/crd-not-upgraded.ts';
+import { dataLostRule } from './later-phases/data-lost.ts';
+import { deletionHangsRule } from './later-phases/deletion-hangs.ts';
+import { drainBlockedRule } from './later-phases/drain-blocked.ts';
+import { namespaceDeletedRule } from './later-phases/namespace-deleted.ts';
+import { noOldVersionRule } from './later-phases/no-old-version.ts';
+import { objectDeletedRule } from './later-phases/object-deleted.ts';
 import {
   fieldConflictRule,
   immutableFieldRule,
   objectRejectedRule,
-} from './later-phases/rejections.js';
-import { reuseValuesFailsRule } from './later-phases/reuse-values-fails.js';
-import { notRolledBackRule, usesHookConfigRule } from './later-phases/rollbacks.js';
-import { rolloutStuckRule } from './later-phases/rollout-stuck.js';
-import { serviceOutageRule } from './later-phases/service-outage.js';
-import { upgradeNotCheckedRule } from './later-phases/upgrade-not-checked.js';
-import type { IgnorableNames } from './moments.js';
-import type { AnyRule } from './rule.js';
-import { unknownValueIsValid } from './shared/hidden-values.js';
+} from './later-phases/rejections.ts';
+import { reuseValuesFailsRule } from './later-phases/reuse-values-fails.ts';
+import { notRolledBackRule, usesHookConfigRule } from './later-phases/rollbacks.ts';
+import { rolloutStuckRule } from './later-phases/rollout-stuck.ts';
+import { serviceOutageRule } from './later-phases/service-outage.ts';
+import { upgradeNotCheckedRule } from './later-phases/upgrade-not-checked.ts';
+import type { IgnorableNames } from './moments.ts';
+import type { AnyRule } from './rule.ts';
+import { unknownValueIsValid } from './shared/hidden-values.ts';
 
 export const installationRules: readonly AnyRule[] = [
   workloadNotReadyRule,

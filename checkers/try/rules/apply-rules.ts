@@ -1,9 +1,9 @@
 // Runs the checks of all rules for one moment.
-import { nameOf, type Snapshot } from '../snapshot/snapshot.js';
-import { Subject } from '../snapshot/subject.js';
-import { allRules } from './all-rules.js';
-import type { Moment, Moments, RunContext } from './moments.js';
-import { problemOf, type Rule, type RuleProblem } from './rule.js';
+import { nameOf, type Snapshot } from '../snapshot/snapshot.ts';
+import { Subject } from '../snapshot/subject.ts';
+import { allRules } from './all-rules.ts';
+import type { Moment, Moments, RunContext } from './moments.ts';
+import { problemOf, type Rule, type RuleProblem } from './rule.ts';
 
 export function applyRules<Name extends Moment>(
   moment: Name,

@@ -1,19 +1,19 @@
 // The moments of a run at which rules look at the cluster, and what their checks get at each.
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import type { BehaviorSources } from '../../../simulation/behaviors/plan.js';
-import type { GroupKind } from '../../group-kind.js';
-import type { ObjectName, Source } from '../../report.js';
-import type { ClusterState } from '../snapshot/readiness.js';
-import type { RejectedWrite } from '../snapshot/rejected-writes.js';
-import type { Entry, Snapshot } from '../snapshot/snapshot.js';
-import type { Subject } from '../snapshot/subject.js';
-import type { UnrenderedSource } from '../types.js';
-import type { Renaming } from './shared/renaming.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import type { BehaviorSources } from '../../../simulation/behaviors/plan.ts';
+import type { GroupKind } from '../../group-kind.ts';
+import type { ObjectName, Source } from '../../report.ts';
+import type { ClusterState } from '../snapshot/readiness.ts';
+import type { RejectedWrite } from '../snapshot/rejected-writes.ts';
+import type { Entry, Snapshot } from '../snapshot/snapshot.ts';
+import type { Subject } from '../snapshot/subject.ts';
+import type { UnrenderedSource } from '../types.ts';
+import type { Renaming } from './shared/renaming.ts';
 
 /** The moments, in the order in which a run reaches them. */
 export interface Moments {

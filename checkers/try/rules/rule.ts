@@ -1,9 +1,9 @@
 // The types of a rule and of its problems. README.md has a complete example.
-import type { Assumption } from '../../live/assumptions.js';
-import type { ObjectName, Source } from '../../report.js';
-import type { Subject } from '../snapshot/subject.js';
-import type { TryFinding, TryPhase } from '../types.js';
-import type { Moment, Moments, Omission, RunContext } from './moments.js';
+import type { Assumption } from '../../live/assumptions.ts';
+import type { ObjectName, Source } from '../../report.ts';
+import type { Subject } from '../snapshot/subject.ts';
+import type { TryFinding, TryPhase } from '../types.ts';
+import type { Moment, Moments, Omission, RunContext } from './moments.ts';
 
 export interface Rule<Facts = object> {
   /** A public name, as in `--ignore missing-secret`. */

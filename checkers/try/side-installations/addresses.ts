@@ -7,18 +7,18 @@ import {
   getObjects,
   getString,
   getStringMap,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { missingServiceRule } from '../rules/installation/missing-objects.js';
-import { problemOf, type RuleProblem } from '../rules/rule.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { missingServiceRule } from '../rules/installation/missing-objects.ts';
+import { problemOf, type RuleProblem } from '../rules/rule.ts';
 import {
   isReleaseRecord,
   nameOf,
   type AnyObject,
   type Entry,
   type Snapshot,
-} from '../snapshot/snapshot.js';
-import type { Renaming } from '../rules/shared/renaming.js';
+} from '../snapshot/snapshot.ts';
+import type { Renaming } from '../rules/shared/renaming.ts';
 
 /**
  * Returns each string in a value as `path=string`. For example, `{ db: { host: 'a' } }` gives

@@ -1,10 +1,10 @@
 // The assumptions under which a problem that only the second installation has says nothing about
 // the chart. Such a problem does not become a note. "Not checked" has a line for its reason.
-import type { Assumption } from '../../live/assumptions.js';
-import { deliberateFailure } from '../../repository/helm/helm-output.js';
-import { unusedBehaviorRule } from '../rules/installation/unused-behavior-rule.js';
-import type { RuleProblem } from '../rules/rule.js';
-import type { UserInput } from './user-input.js';
+import type { Assumption } from '../../live/assumptions.ts';
+import { deliberateFailure } from '../../repository/helm/helm-output.ts';
+import { unusedBehaviorRule } from '../rules/installation/unused-behavior-rule.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import type { UserInput } from './user-input.ts';
 
 /** Matches the server's error for a name that is too long. */
 const lengthLimitError = /no more than \d+ (characters|bytes)/;

@@ -1,17 +1,17 @@
 // With --upgrade-from-ref, the main run reaches the new version only by an upgrade, which can hide
 // what a new user would meet. For example, an upgrade runs no pre-install hook, and a Secret that
 // the new manifests lack is still there. So the new version is also installed in an empty cluster.
-import { describeObject, type ObjectName } from '../../report.js';
-import type { TrySettings } from '../input/options.js';
-import type { Plan } from '../installers/plan.js';
-import type { Results } from '../phases/phase.js';
-import { inPhase } from '../phases/run-phases.js';
-import { freshInstallationFailsRule } from '../rules/installation/side-installation-fails.js';
-import { problemOf, type RuleProblem } from '../rules/rule.js';
-import { compareWithOldVersion } from '../trial/verdict.js';
-import { findNewProblems } from './new-problems.js';
-import { Renaming } from '../rules/shared/renaming.js';
-import { SideInstallation, type Installed } from './side-installation.js';
+import { describeObject, type ObjectName } from '../../report.ts';
+import type { TrySettings } from '../input/options.ts';
+import type { Plan } from '../installers/plan.ts';
+import type { Results } from '../phases/phase.ts';
+import { inPhase } from '../phases/run-phases.ts';
+import { freshInstallationFailsRule } from '../rules/installation/side-installation-fails.ts';
+import { problemOf, type RuleProblem } from '../rules/rule.ts';
+import { compareWithOldVersion } from '../trial/verdict.ts';
+import { findNewProblems } from './new-problems.ts';
+import { Renaming } from '../rules/shared/renaming.ts';
+import { SideInstallation, type Installed } from './side-installation.ts';
 
 /** Starts the installation beside the main run, if the options call for one. */
 export function startFreshInstallation(

@@ -1,10 +1,10 @@
 // A chart is installed twice, under different release names and namespaces. This file finds the
 // problems that only the second installation has. Names are compared without the parts that differ,
 // so a problem of `alt-db` is not new if `shop-db` had it too.
-import type { RuleProblem } from '../rules/rule.js';
-import { clusterProvides, objectAlreadyExists } from '../rules/shared/absence-assumptions.js';
-import { distinct, separateDowngraded } from '../trial/verdict.js';
-import type { Renaming } from '../rules/shared/renaming.js';
+import type { RuleProblem } from '../rules/rule.ts';
+import { clusterProvides, objectAlreadyExists } from '../rules/shared/absence-assumptions.ts';
+import { distinct, separateDowngraded } from '../trial/verdict.ts';
+import type { Renaming } from '../rules/shared/renaming.ts';
 
 export interface NewProblems {
   /** The findings, including those that were only notes in the first installation. */

@@ -4,22 +4,22 @@
 // By default a release has its chart's name and goes into `default`. That hides mistakes such as a
 // hard-coded `namespace: default`, or `.Release.Name` in place of the full name. A name or
 // namespace that the user has chosen stays the same.
-import { applyAssumptions } from '../../live/assumptions.js';
-import { describeObject } from '../../report.js';
-import type { TrySettings } from '../input/options.js';
-import type { Plan } from '../installers/plan.js';
-import type { Results } from '../phases/phase.js';
-import { inPhase } from '../phases/run-phases.js';
-import { applyRules } from '../rules/apply-rules.js';
-import { secondInstallationFailsRule } from '../rules/installation/side-installation-fails.js';
-import { problemOf, type RuleProblem } from '../rules/rule.js';
-import { Renaming } from '../rules/shared/renaming.js';
-import type { Snapshot } from '../snapshot/snapshot.js';
-import { checkAddresses } from './addresses.js';
-import { assumptions } from './assumptions.js';
-import { findNewProblems } from './new-problems.js';
-import { SideInstallation, type Installed } from './side-installation.js';
-import { UserInput } from './user-input.js';
+import { applyAssumptions } from '../../live/assumptions.ts';
+import { describeObject } from '../../report.ts';
+import type { TrySettings } from '../input/options.ts';
+import type { Plan } from '../installers/plan.ts';
+import type { Results } from '../phases/phase.ts';
+import { inPhase } from '../phases/run-phases.ts';
+import { applyRules } from '../rules/apply-rules.ts';
+import { secondInstallationFailsRule } from '../rules/installation/side-installation-fails.ts';
+import { problemOf, type RuleProblem } from '../rules/rule.ts';
+import { Renaming } from '../rules/shared/renaming.ts';
+import type { Snapshot } from '../snapshot/snapshot.ts';
+import { checkAddresses } from './addresses.ts';
+import { assumptions } from './assumptions.ts';
+import { findNewProblems } from './new-problems.ts';
+import { SideInstallation, type Installed } from './side-installation.ts';
+import { UserInput } from './user-input.ts';
 
 export interface SecondInstallation {
   readonly installation: SideInstallation;

@@ -1,14 +1,14 @@
 // Installs the project in a cluster of its own, beside the main run, and checks only that
 // installation.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import type { TrySettings } from '../input/options.js';
-import type { Plan } from '../installers/plan.js';
-import type { ProjectStep, StepError } from '../installers/step.js';
-import { runPhases } from '../phases/run-phases.js';
-import { withTrial } from '../phases/with-trial.js';
-import type { RuleProblem } from '../rules/rule.js';
-import type { Snapshot } from '../snapshot/snapshot.js';
-import type { Trial } from '../trial/trial.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import type { TrySettings } from '../input/options.ts';
+import type { Plan } from '../installers/plan.ts';
+import type { ProjectStep, StepError } from '../installers/step.ts';
+import { runPhases } from '../phases/run-phases.ts';
+import { withTrial } from '../phases/with-trial.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import type { Snapshot } from '../snapshot/snapshot.ts';
+import type { Trial } from '../trial/trial.ts';
 
 /** The results of the installation, which stay readable after its cluster has stopped. */
 export interface Installed {

@@ -1,15 +1,15 @@
 // Runs up to two more installations beside the main run, and adds the problems that only they have.
-import type { TrySettings } from '../input/options.js';
-import type { Plan } from '../installers/plan.js';
-import { addResults } from '../phases/phase.js';
-import type { RunResults } from '../phases/run-phases.js';
-import type { Trial } from '../trial/trial.js';
-import { compareWithFresh, startFreshInstallation } from './fresh-installation.js';
+import type { TrySettings } from '../input/options.ts';
+import type { Plan } from '../installers/plan.ts';
+import { addResults } from '../phases/phase.ts';
+import type { RunResults } from '../phases/run-phases.ts';
+import type { Trial } from '../trial/trial.ts';
+import { compareWithFresh, startFreshInstallation } from './fresh-installation.ts';
 import {
   compareWithSecond,
   describeSecond,
   startSecondInstallation,
-} from './second-installation.js';
+} from './second-installation.ts';
 
 export interface ComparedResults extends RunResults {
   /** The trials of the side installations that were compared. */

@@ -4,15 +4,15 @@
 // db.host=shop-db` names a Service that exists only if the release is called `shop`. In the
 // examples below, the first release is `shop` in `default`, and the second is `alt`.
 import { gunzipSync } from 'node:zlib';
-import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { describeObject } from '../../report.js';
-import type { RuleProblem, Target } from '../rules/rule.js';
-import { podOf } from '../snapshot/pods.js';
-import { isReleaseRecord, nameOf, type Entry, type Snapshot } from '../snapshot/snapshot.js';
-import { findHosts, listSettings } from './addresses.js';
-import type { Renaming } from '../rules/shared/renaming.js';
+import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { parseJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { describeObject } from '../../report.ts';
+import type { RuleProblem, Target } from '../rules/rule.ts';
+import { podOf } from '../snapshot/pods.ts';
+import { isReleaseRecord, nameOf, type Entry, type Snapshot } from '../snapshot/snapshot.ts';
+import { findHosts, listSettings } from './addresses.ts';
+import type { Renaming } from '../rules/shared/renaming.ts';
 
 /** Helm stores the user's values, merged from all files and flags, with each revision of a release. */
 function readUserValues(snapshot: Snapshot, releaseName: string): JsonObject | undefined {

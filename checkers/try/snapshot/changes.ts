@@ -1,8 +1,8 @@
 // Compares the snapshots before and after an upgrade.
-import { getObject, semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { TryChanges } from '../types.js';
-import { rolloutKinds, runningPods } from './pods.js';
-import { isLive, isReleaseRecord, nameOf, type Entry, type Snapshot } from './snapshot.js';
+import { getObject, semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { TryChanges } from '../types.ts';
+import { rolloutKinds, runningPods } from './pods.ts';
+import { isLive, isReleaseRecord, nameOf, type Entry, type Snapshot } from './snapshot.ts';
 
 /** Helm's hooks are left out, because they come and go by design. */
 export const listDeleted = (before: Snapshot, after: Snapshot): Entry[] =>

@@ -1,6 +1,6 @@
 // Reads the annotations with which Helm marks hooks and the objects of a release.
 // https://helm.sh/docs/topics/charts_hooks/
-import { isHelmRequest, isReleaseRecord, type Entry, type Snapshot } from './snapshot.js';
+import { isHelmRequest, isReleaseRecord, type Entry, type Snapshot } from './snapshot.ts';
 
 const listIn = ({ object }: Entry, annotation: string): string[] =>
   object.metadata.annotations?.[annotation]?.toLowerCase().match(/[^\s,]+/g) ?? [];

@@ -4,14 +4,14 @@ import {
   getObject,
   getObjects,
   getStringMap,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isPodFinished, type Pod } from '../../../apiserver/kinds/objects.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { ownValue } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { isPodFinished, type Pod } from '../../../apiserver/kinds/objects.ts';
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
-import type { Container } from '../../../simulation/behaviors/container-plan.js';
-import { containersOf } from '../../../simulation/behaviors/plan.js';
-import { isLive, type Entry, type Snapshot } from './snapshot.js';
+import type { Container } from '../../../simulation/behaviors/container-plan.ts';
+import { containersOf } from '../../../simulation/behaviors/plan.ts';
+import { isLive, type Entry, type Snapshot } from './snapshot.ts';
 
 /** For each kind of workload, the path from its `spec` to its Pod template. */
 const templatePaths: Readonly<Record<string, readonly string[]>> = {

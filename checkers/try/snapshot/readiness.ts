@@ -1,18 +1,18 @@
 // Decides whether a workload is ready, and explains from its Pods and Events why it is not, as in
 // `0/1 ready; container web: CrashLoopBackOff: exit code 1 (Error)`.
-import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   controllerOf,
   isPodReady,
   type Objects,
   type Observed,
   type Pod,
-} from '../../../apiserver/kinds/objects.js';
-import { append } from '../../../runtime/collections/collections.js';
+} from '../../../apiserver/kinds/objects.ts';
+import { append } from '../../../runtime/collections/collections.ts';
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
-import type { Readiness } from '../types.js';
-import type { AnyObject, Entry, Snapshot } from './snapshot.js';
+import type { Readiness } from '../types.ts';
+import type { AnyObject, Entry, Snapshot } from './snapshot.ts';
 
 type Progress = Pick<Readiness, 'ready' | 'status'>;
 type Event = Observed<CoreV1.Event>;

@@ -1,9 +1,9 @@
 // Finds the writes of a step that the server has rejected, and never accepted later.
-import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RecordedRequest } from '../../live/recorder.js';
-import type { ObjectName } from '../../report.js';
-import { isRead, typeOf, type Entry, type Snapshot } from './snapshot.js';
+import type { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { RecordedRequest } from '../../live/recorder.ts';
+import type { ObjectName } from '../../report.ts';
+import { isRead, typeOf, type Entry, type Snapshot } from './snapshot.ts';
 
 export interface RejectedWrite {
   readonly object: ObjectName;

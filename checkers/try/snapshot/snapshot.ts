@@ -2,18 +2,18 @@
 // object that has ever existed: its state, its writes, whether the user or a controller created it,
 // and when it was deleted. It also has the objects that are gone, such as Helm hooks, so a check
 // can ask whether a Secret existed while a hook's Job needed it.
-import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
-import { controllerOf, isTerminating } from '../../../apiserver/kinds/objects.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { append } from '../../../runtime/collections/collections.js';
+import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { keyFor } from '../../../apiserver/apimachinery/object-key.ts';
+import { controllerOf, isTerminating } from '../../../apiserver/kinds/objects.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import { append } from '../../../runtime/collections/collections.ts';
 import type {
   ObjectRecord,
   ObjectWrite,
   RecordedObject,
   RecordedRequest,
-} from '../../live/recorder.js';
-import type { ObjectName } from '../../report.js';
+} from '../../live/recorder.ts';
+import type { ObjectName } from '../../report.ts';
 
 export type AnyObject = RecordedObject;
 

@@ -5,16 +5,16 @@
 //
 // Lookups take a `type`, which is `Secret` for a built-in kind and `Certificate.cert-manager.io`
 // for a custom one.
-import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { hasPodTemplate, podOf, workloadKinds } from './pods.js';
+import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { hasPodTemplate, podOf, workloadKinds } from './pods.ts';
 import {
   isUserRequest,
   isVisibleIn,
   type AnyObject,
   type Entry,
   type Snapshot,
-} from './snapshot.js';
+} from './snapshot.ts';
 
 /** The subject can use an object that existed at some time in this period. */
 interface PeriodOfUse {

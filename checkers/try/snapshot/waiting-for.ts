@@ -6,12 +6,12 @@ import {
   getObjects,
   getOptionalInt,
   getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isTerminating } from '../../../apiserver/kinds/objects.js';
-import type { AwaitedObject } from '../types.js';
-import { conditionsOf, describeReadiness, hasSucceeded, Workloads } from './readiness.js';
-import { nameOf, type Entry, type Snapshot } from './snapshot.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { isTerminating } from '../../../apiserver/kinds/objects.ts';
+import type { AwaitedObject } from '../types.ts';
+import { conditionsOf, describeReadiness, hasSucceeded, Workloads } from './readiness.ts';
+import { nameOf, type Entry, type Snapshot } from './snapshot.ts';
 
 const noOperatorSuffix = 'and no operator runs here to write it';
 

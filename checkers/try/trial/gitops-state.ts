@@ -1,8 +1,8 @@
 // Records which sources of Flux and Argo CD objects a run has rendered, and which it could not, for
 // the report's "Checked" and "Not checked" sections.
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { describeObject, type Coverage } from '../../report.js';
-import type { Omission } from '../rules/moments.js';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { describeObject, type Coverage } from '../../report.ts';
+import type { Omission } from '../rules/moments.ts';
 
 /** A chart or a remote base that the project's own kustomization was built without. */
 export interface OmittedPart extends Omission {

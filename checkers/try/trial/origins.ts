@@ -5,19 +5,19 @@
 //
 // A problem's `object` is the one that has the problem, and its `target` is one that it refers to.
 import { join } from 'node:path';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupKindOf } from '../../group-kind.js';
-import { findKustomizationFile } from '../../repository/kustomize/program.js';
-import type { ClusterRecorder } from '../../live/recorder.js';
-import type { ObjectName, Source } from '../../report.js';
-import { KnownManifests, type Origin } from '../../repository/model/known-manifests.js';
-import { toSource } from '../../repository/model/rendering.js';
-import { chartPathOf } from '../../repository/model/project-format.js';
-import { ignorableNames } from '../rules/all-rules.js';
-import type { RuleProblem } from '../rules/rule.js';
-import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.js';
-import type { IgnorePattern } from '../rules/shared/ignore-pattern.js';
-import { findRoot, nameOf, toEntry, type Entry } from '../snapshot/snapshot.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { groupKindOf } from '../../group-kind.ts';
+import { findKustomizationFile } from '../../repository/kustomize/program.ts';
+import type { ClusterRecorder } from '../../live/recorder.ts';
+import type { ObjectName, Source } from '../../report.ts';
+import { KnownManifests, type Origin } from '../../repository/model/known-manifests.ts';
+import { toSource } from '../../repository/model/rendering.ts';
+import { chartPathOf } from '../../repository/model/project-format.ts';
+import { ignorableNames } from '../rules/all-rules.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.ts';
+import type { IgnorePattern } from '../rules/shared/ignore-pattern.ts';
+import { findRoot, nameOf, toEntry, type Entry } from '../snapshot/snapshot.ts';
 
 /** Returns a project's Chart.yaml or kustomization.yaml, or else the project, if it is one file. */
 export function mainFileOf(path: string | undefined): Source | undefined {

@@ -1,8 +1,8 @@
 // Collects the observations of one phase's steps, such as a missing CRD for which they create a
 // stand-in. The log becomes a part of that phase's result.
-import type { ToolError } from '../rules/moments.js';
-import type { RuleProblem } from '../rules/rule.js';
-import type { TryCommand } from '../types.js';
+import type { ToolError } from '../rules/moments.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import type { TryCommand } from '../types.ts';
 
 /** A failure that no rule explains, such as a rejected manifest or a wait that timed out. */
 export interface RunError extends ToolError {

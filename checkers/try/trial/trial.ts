@@ -1,31 +1,31 @@
 // A temporary cluster, with what `try` has put into it. For example, the restart phase patches a
 // Deployment through `trial.client`, calls `trial.waitForWorkloads()`, and gives the resulting
 // snapshot to the rules.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { apiVersions } from '../../../apiserver/kinds/objects.js';
-import { ClusterError } from '../../../cluster/cluster-error.js';
-import type { WaitOptions } from '../../../cluster/test-controls/settle.js';
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
-import { groupKindOf, isKind, type GroupKind } from '../../group-kind.js';
-import type { CheckedCluster } from '../../live/checked-cluster.js';
-import { listAliases } from '../../ignore-pattern.js';
-import type { ObjectName } from '../../report.js';
-import type { UnknownKind } from '../../live/unknown-kinds.js';
-import { asksForCharts, skipsWebhooks, type TrySettings } from '../input/options.js';
-import { ignorableNames } from '../rules/all-rules.js';
-import { kubernetesVersionRule } from '../rules/installation/cluster-apis.js';
-import type { RunContext } from '../rules/moments.js';
-import { problemOf, type Problem, type Rule, type RuleProblem } from '../rules/rule.js';
-import type { Candidate } from '../rules/shared/ignore-pattern.js';
-import { ReadinessTracker, readinessTypes, type ClusterState } from '../snapshot/readiness.js';
-import { Snapshot, toEntry } from '../snapshot/snapshot.js';
-import { VersionCheck } from '../versions/version-check.js';
-import { GitOpsState } from './gitops-state.js';
-import { Origins } from './origins.js';
-import { StepLog } from './step-log.js';
-import { judge, type TryVerdict } from './verdict.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { apiVersions } from '../../../apiserver/kinds/objects.ts';
+import { ClusterError } from '../../../cluster/cluster-error.ts';
+import type { WaitOptions } from '../../../cluster/test-controls/settle.ts';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
+import { groupKindOf, isKind, type GroupKind } from '../../group-kind.ts';
+import type { CheckedCluster } from '../../live/checked-cluster.ts';
+import { listAliases } from '../../ignore-pattern.ts';
+import type { ObjectName } from '../../report.ts';
+import type { UnknownKind } from '../../live/unknown-kinds.ts';
+import { asksForCharts, skipsWebhooks, type TrySettings } from '../input/options.ts';
+import { ignorableNames } from '../rules/all-rules.ts';
+import { kubernetesVersionRule } from '../rules/installation/cluster-apis.ts';
+import type { RunContext } from '../rules/moments.ts';
+import { problemOf, type Problem, type Rule, type RuleProblem } from '../rules/rule.ts';
+import type { Candidate } from '../rules/shared/ignore-pattern.ts';
+import { ReadinessTracker, readinessTypes, type ClusterState } from '../snapshot/readiness.ts';
+import { Snapshot, toEntry } from '../snapshot/snapshot.ts';
+import { VersionCheck } from '../versions/version-check.ts';
+import { GitOpsState } from './gitops-state.ts';
+import { Origins } from './origins.ts';
+import { StepLog } from './step-log.ts';
+import { judge, type TryVerdict } from './verdict.ts';
 
 const rbac = 'rbac.authorization.k8s.io/v1';
 

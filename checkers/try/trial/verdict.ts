@@ -1,18 +1,18 @@
 // Decides whether a run passes. Each problem becomes a note if an assumption downgrades it, and
 // otherwise a finding. Findings and notes that --ignore or an annotation accepts stay in the
 // report, but do not fail the run.
-import { findDowngrade, type Downgrade } from '../../live/assumptions.js';
-import { causesFailure, type FailOptions, type Severity, type Source } from '../../report.js';
-import type { RuleName } from '../rule-names.js';
-import type { Omission } from '../rules/moments.js';
-import type { RuleProblem } from '../rules/rule.js';
-import { unknownValueIsValid } from '../rules/shared/hidden-values.js';
+import { findDowngrade, type Downgrade } from '../../live/assumptions.ts';
+import { causesFailure, type FailOptions, type Severity, type Source } from '../../report.ts';
+import type { RuleName } from '../rule-names.ts';
+import type { Omission } from '../rules/moments.ts';
+import type { RuleProblem } from '../rules/rule.ts';
+import { unknownValueIsValid } from '../rules/shared/hidden-values.ts';
 import {
   mayStayUnused,
   type Candidate,
   type IgnorePattern,
-} from '../rules/shared/ignore-pattern.js';
-import type { TryFinding, TryNote } from '../types.js';
+} from '../rules/shared/ignore-pattern.ts';
+import type { TryFinding, TryNote } from '../types.ts';
 
 export interface VerdictOptions extends FailOptions {
   readonly notRendered?: readonly Omission[];

@@ -3,8 +3,8 @@
 // kind, field or value that not every release has, and a `Use` is one occurrence of it in a write.
 // A release keeps a use, drops it silently, or rejects the write, as in `1.32 drops spec.hostUsers;
 // it needs 1.33`.
-import type { Feature } from '../../../apiserver/releases/features.js';
-import { gates as knownGates } from '../../../apiserver/releases/gates.js';
+import type { Feature } from '../../../apiserver/releases/features.ts';
+import { gates as knownGates } from '../../../apiserver/releases/gates.ts';
 import {
   defaultMinor,
   defaultRelease,
@@ -13,11 +13,11 @@ import {
   oldestMinor,
   Release,
   type GateSettings,
-} from '../../../apiserver/releases/release.js';
-import { append } from '../../../runtime/collections/collections.js';
-import { describeObject, type ObjectName } from '../../report.js';
-import type { LowestRelease } from '../types.js';
-import type { Use } from './find-uses.js';
+} from '../../../apiserver/releases/release.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import { describeObject, type ObjectName } from '../../report.ts';
+import type { LowestRelease } from '../types.ts';
+import type { Use } from './find-uses.ts';
 
 /** A create, update or patch of one object. */
 export interface Write {

@@ -2,12 +2,12 @@
 // Kubernetes release has. It reads the request's body, because the stored object would also show
 // the defaults that this server has added. compare.ts then decides what another release would do
 // with the write.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
-import { readSentFields } from '../../live/request-body.js';
-import type { Write } from './compare.js';
-import { findUses } from './find-uses.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { RestRequest } from '../../../apiserver/rest/rest-request.ts';
+import { readSentFields } from '../../live/request-body.ts';
+import type { Write } from './compare.ts';
+import { findUses } from './find-uses.ts';
 
 /** Describes a write request. It returns undefined unless the request uses a feature. */
 export function describeWrite(request: RestRequest): Write | undefined {

@@ -2,14 +2,14 @@
 // value or CEL function that not every Kubernetes release has, such as a Pod's `spec.hostUsers`.
 // apiserver/releases/features.ts lists them, and compare.ts decides what a release does with each
 // use.
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { KindRef } from '../../../apiserver/apimachinery/local-client-types.js';
-import { FeatureFinder, type Use as FoundUse } from '../../../apiserver/releases/feature-finder.js';
-import { features, type Feature } from '../../../apiserver/releases/features.js';
-import { findKindFeature } from '../../../apiserver/releases/release.js';
-import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { KindRef } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { FeatureFinder, type Use as FoundUse } from '../../../apiserver/releases/feature-finder.ts';
+import { features, type Feature } from '../../../apiserver/releases/features.ts';
+import { findKindFeature } from '../../../apiserver/releases/release.ts';
+import { kubernetesTypes } from '../../../apiserver/schema/type-registry.ts';
 
 export interface Use {
   readonly feature: Feature;

@@ -5,29 +5,29 @@
 // For a release older than frontdesk's default one, the server only reports that version and serves
 // its kinds. It still accepts and stores what the default release would, so that one run finds all
 // differences. For a newer release, the server really behaves as that release.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   defaultMinor,
   defaultRelease,
   minorOf,
   Release,
   type GateSettings,
-} from '../../../apiserver/releases/release.js';
-import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
-import type { CheckedCluster } from '../../live/checked-cluster.js';
-import type { Problem } from '../rules/rule.js';
-import { isUserRequest } from '../snapshot/snapshot.js';
-import type { LowestRelease } from '../types.js';
+} from '../../../apiserver/releases/release.ts';
+import type { RestRequest } from '../../../apiserver/rest/rest-request.ts';
+import type { CheckedCluster } from '../../live/checked-cluster.ts';
+import type { Problem } from '../rules/rule.ts';
+import { isUserRequest } from '../snapshot/snapshot.ts';
+import type { LowestRelease } from '../types.ts';
 import {
   findDifferences,
   findLowestRelease,
   isNewerThanDefault,
   type Difference,
   type Write,
-} from './compare.js';
-import { describeWrite } from './describe-write.js';
-import { findUses } from './find-uses.js';
+} from './compare.ts';
+import { describeWrite } from './describe-write.ts';
+import { findUses } from './find-uses.ts';
 
 interface ReleaseSettings {
   readonly kubernetesVersion?: string | undefined;

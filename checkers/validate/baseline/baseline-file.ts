@@ -5,22 +5,22 @@
 //     - {file: "web.yaml", code: "unknown-field", severity: "error", object: "Pod/web", count: 1}
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { diagnosticCodes } from '../../../client/diagnostics/codes.js';
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import { didYouMean } from '../../../runtime/text/suggest.js';
-import { writeOutput } from '../../../runtime/files/write-output.js';
-import { baselineFileName } from '../../repository/files/find-files.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { diagnosticCodes } from '../../../client/diagnostics/codes.ts';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { didYouMean } from '../../../runtime/text/suggest.ts';
+import { writeOutput } from '../../../runtime/files/write-output.ts';
+import { baselineFileName } from '../../repository/files/find-files.ts';
 import {
   findRepositoryRoot,
   isInside,
   resolveLinks,
   withParents,
-} from '../../repository/files/root.js';
-import { SettingsError, SettingsFile } from '../../repository/files/settings-file.js';
-import { readText } from '../../repository/files/source-files.js';
-import { pathNameOf, workingDirectory } from '../../repository/files/working-directory.js';
-import { indexEntries, keyOf, type Entry } from './entry.js';
+} from '../../repository/files/root.ts';
+import { SettingsError, SettingsFile } from '../../repository/files/settings-file.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import { pathNameOf, workingDirectory } from '../../repository/files/working-directory.ts';
+import { indexEntries, keyOf, type Entry } from './entry.ts';
 
 export interface Baseline {
   readonly file: string;

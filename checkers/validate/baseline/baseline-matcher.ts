@@ -9,12 +9,12 @@
 //
 // A run on a few files, as in a pre-commit hook, must reach the same verdict as a run on all files.
 // It therefore also counts the findings in unselected files that use up the same entries.
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import type { Inputs } from '../collect-inputs.js';
-import type { Finding } from '../findings/finding.js';
-import type { Results } from '../input.js';
-import type { Baseline } from './baseline-file.js';
-import { EntryIds } from './entry-ids.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import type { Inputs } from '../collect-inputs.ts';
+import type { Finding } from '../findings/finding.ts';
+import type { Results } from '../input.ts';
+import type { Baseline } from './baseline-file.ts';
+import { EntryIds } from './entry-ids.ts';
 import {
   countFindings,
   exceeds,
@@ -23,9 +23,9 @@ import {
   type Entry,
   type EntryId,
   type FindingGroup,
-} from './entry.js';
-import type { Evidence } from './evidence.js';
-import { findMoves } from './move-finder.js';
+} from './entry.ts';
+import type { Evidence } from './evidence.ts';
+import { findMoves } from './move-finder.ts';
 
 /** The findings that belong to one entry. */
 export interface Match {

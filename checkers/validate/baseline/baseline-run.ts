@@ -3,20 +3,20 @@
 // Each entry then has an `EntryState`. The states decide whether the run warns about outdated
 // entries, and how --write-baseline or --prune-baseline changes the file.
 import { resolve } from 'node:path';
-import { isError } from '../../../client/diagnostics/problem.js';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { stopsCheck, withAdvice, type Finding } from '../findings/finding.js';
-import type { Run } from '../prepare-run.js';
-import type { Baseline, BaselineUpdate } from './baseline-file.js';
+import { isError } from '../../../client/diagnostics/problem.ts';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { stopsCheck, withAdvice, type Finding } from '../findings/finding.ts';
+import type { Run } from '../prepare-run.ts';
+import type { Baseline, BaselineUpdate } from './baseline-file.ts';
 import {
   BaselineMatcher,
   type Comparison,
   type Match,
   type MatcherContext,
-} from './baseline-matcher.js';
-import { CheckedScope } from './checked-scope.js';
-import { exceeds, isGone, kindOf, type Counts, type Entry } from './entry.js';
-import { placeOf, type TentativeMatch } from './evidence.js';
+} from './baseline-matcher.ts';
+import { CheckedScope } from './checked-scope.ts';
+import { exceeds, isGone, kindOf, type Counts, type Entry } from './entry.ts';
+import { placeOf, type TentativeMatch } from './evidence.ts';
 
 /** How the findings of this run compare with the count of an entry. */
 type EntryState =

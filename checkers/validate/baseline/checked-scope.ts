@@ -4,17 +4,17 @@
 // For example, `validate web.yaml` says nothing about the entries of `db.yaml`, and a run in which
 // Helm fails says nothing about the entries of that chart. Dropping those would fail the next run.
 import { basename, dirname, join, resolve } from 'node:path';
-import { isYamlOrJson } from '../../repository/files/find-files.js';
-import { isInside, withParents } from '../../repository/files/root.js';
-import { pathNameOf } from '../../repository/files/working-directory.js';
-import type { Inputs } from '../collect-inputs.js';
-import { listChartsAround } from '../file-roles.js';
-import { listFindings, stopsCheck } from '../findings/finding.js';
-import { stdinName, type Results } from '../input.js';
-import type { Run } from '../prepare-run.js';
-import { realPathOf } from '../survey.js';
-import type { DiagnosticCode } from '../types.js';
-import { hasObjectName, isGone, kindOf, type Entry } from './entry.js';
+import { isYamlOrJson } from '../../repository/files/find-files.ts';
+import { isInside, withParents } from '../../repository/files/root.ts';
+import { pathNameOf } from '../../repository/files/working-directory.ts';
+import type { Inputs } from '../collect-inputs.ts';
+import { listChartsAround } from '../file-roles.ts';
+import { listFindings, stopsCheck } from '../findings/finding.ts';
+import { stdinName, type Results } from '../input.ts';
+import type { Run } from '../prepare-run.ts';
+import { realPathOf } from '../survey.ts';
+import type { DiagnosticCode } from '../types.ts';
+import { hasObjectName, isGone, kindOf, type Entry } from './entry.ts';
 
 /** The parts of its input that a run could not check in full. All paths are real paths. */
 interface IncompleteChecks {

@@ -4,18 +4,18 @@
 //   {file: web.yaml, code: unknown-field, severity: error, object: Pod/web, field: spec.containers[].imag}
 //
 // The baseline is committed, so `redact` keeps the values of Secrets out of its IDs.
-import { hiddenValue } from '../../../client/diagnostics/locator.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { matchesParts } from '../../repository/clusters/gitops-files.js';
-import { portablePath } from '../../repository/files/root.js';
-import type { Inputs } from '../collect-inputs.js';
-import type { Finding } from '../findings/finding.js';
-import { qualifiedKindOf, stdinName } from '../input.js';
-import { realPathOf } from '../survey.js';
-import type { Baseline } from './baseline-file.js';
-import { keyOf, type Entry, type EntryId } from './entry.js';
-import { fingerprintOf } from './fingerprint.js';
-import { findDocumentOf, identifyObject } from './written-objects.js';
+import { hiddenValue } from '../../../client/diagnostics/locator.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { matchesParts } from '../../repository/clusters/gitops-files.ts';
+import { portablePath } from '../../repository/files/root.ts';
+import type { Inputs } from '../collect-inputs.ts';
+import type { Finding } from '../findings/finding.ts';
+import { qualifiedKindOf, stdinName } from '../input.ts';
+import { realPathOf } from '../survey.ts';
+import type { Baseline } from './baseline-file.ts';
+import { keyOf, type Entry, type EntryId } from './entry.ts';
+import { fingerprintOf } from './fingerprint.ts';
+import { findDocumentOf, identifyObject } from './written-objects.ts';
 
 export class EntryIds {
   readonly #directory: string;

@@ -2,9 +2,9 @@
 // `builds` say how often a mistake is accepted. The other fields are its ID, which says what the
 // mistake is. The ID has no line number or message, so it survives unrelated edits.
 import { existsSync } from 'node:fs';
-import { groupByMistake, type Finding } from '../findings/finding.js';
-import { realPathOf } from '../survey.js';
-import type { Diagnostic, DiagnosticCode } from '../types.js';
+import { groupByMistake, type Finding } from '../findings/finding.ts';
+import { realPathOf } from '../survey.ts';
+import type { Diagnostic, DiagnosticCode } from '../types.ts';
 
 export interface Entry {
   /**

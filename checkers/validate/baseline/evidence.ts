@@ -6,17 +6,17 @@
 // is only tentative, so `gatherEvidence` finds `b.yaml` and checks it too. The run then matches
 // again: `b.yaml` gets the entry, and `c.yaml` fails.
 import { basename, resolve } from 'node:path';
-import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { listYamlFiles } from '../../repository/files/find-files.js';
-import { readText } from '../../repository/files/source-files.js';
-import { pathNameOf } from '../../repository/files/working-directory.js';
-import type { Inputs } from '../collect-inputs.js';
-import type { Finding } from '../findings/finding.js';
-import { realPathOf } from '../survey.js';
-import type { Baseline } from './baseline-file.js';
-import { hasObjectName, type Entry } from './entry.js';
-import { identifyObject, readLineOf } from './written-objects.js';
+import { decodeText } from '../../../apiserver/apimachinery/text-encoding.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { listYamlFiles } from '../../repository/files/find-files.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import { pathNameOf } from '../../repository/files/working-directory.ts';
+import type { Inputs } from '../collect-inputs.ts';
+import type { Finding } from '../findings/finding.ts';
+import { realPathOf } from '../survey.ts';
+import type { Baseline } from './baseline-file.ts';
+import { hasObjectName, type Entry } from './entry.ts';
+import { identifyObject, readLineOf } from './written-objects.ts';
 
 /** A finding that has an entry, but may lose it to the findings of other files. */
 export interface TentativeMatch {
@@ -86,7 +86,7 @@ async function adviseOnHistory(
   { directory }: Baseline,
   earlierFiles: EarlierFiles,
 ): Promise<Map<string, string>> {
-  const { partialCloneAdvice } = await import('../../repository/programs/git.js');
+  const { partialCloneAdvice } = await import('../../repository/programs/git.ts');
   const isUnreadable = (path: string): boolean =>
     earlierFiles.has(path) && earlierFiles.get(path) === undefined;
   const advice = new Map<string, string>();
@@ -106,7 +106,7 @@ async function readEarlierFiles(
   { directory, file, entries }: Baseline,
   findings: readonly Finding[],
 ): Promise<EarlierFiles> {
-  const { readAtLastChange } = await import('../../repository/programs/git.js');
+  const { readAtLastChange } = await import('../../repository/programs/git.ts');
   const paths = new Set([
     ...Array.from(entries.values(), (entry) => resolve(directory, entry.file ?? '')),
     ...findings.map(({ diagnostic }) => realPathOf(diagnostic.file)),

@@ -4,22 +4,22 @@
 // A fingerprint is a hash of text that the user has written, and not of a message or a rendered
 // name. It therefore survives unrelated edits, and a change of frontdesk's or Helm's version.
 import { createHash } from 'node:crypto';
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   SourceMap,
   type FieldPath,
   type SourceNode,
-} from '../../../apiserver/apimachinery/yaml/source-map.js';
-import { memberAt } from '../../../client/diagnostics/problem.js';
-import { holdsSecret } from '../../../client/diagnostics/secrets.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { matchesParts } from '../../repository/clusters/gitops-files.js';
-import type { SourceField, SourceFiles } from '../../repository/files/source-files.js';
-import type { Finding } from '../findings/finding.js';
-import { realPathOf } from '../survey.js';
-import type { DiagnosticRange } from '../types.js';
-import { findDocumentOf, identifyObject } from './written-objects.js';
+} from '../../../apiserver/apimachinery/yaml/source-map.ts';
+import { memberAt } from '../../../client/diagnostics/problem.ts';
+import { holdsSecret } from '../../../client/diagnostics/secrets.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { matchesParts } from '../../repository/clusters/gitops-files.ts';
+import type { SourceField, SourceFiles } from '../../repository/files/source-files.ts';
+import type { Finding } from '../findings/finding.ts';
+import { realPathOf } from '../survey.ts';
+import type { DiagnosticRange } from '../types.ts';
+import { findDocumentOf, identifyObject } from './written-objects.ts';
 
 export function fingerprintOf(finding: Finding, sources: SourceFiles): string {
   const { diagnostic, input } = finding;

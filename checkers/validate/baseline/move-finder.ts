@@ -15,13 +15,13 @@
 // A "nameless" entry has no object name, so it fits many files and has stricter rules. Examples are
 // the entries for a chart's output, which record only a kind, and those for a failed build.
 import { dirname, resolve } from 'node:path';
-import { isRecord } from '../../../runtime/options/fields.js';
-import { isInWorkTree } from '../../repository/files/root.js';
-import { readText, SourceFiles, type SourceField } from '../../repository/files/source-files.js';
-import type { Inputs } from '../collect-inputs.js';
-import { listChartsAround } from '../file-roles.js';
-import type { Finding } from '../findings/finding.js';
-import { stdinName } from '../input.js';
+import { isRecord } from '../../../runtime/options/fields.ts';
+import { isInWorkTree } from '../../repository/files/root.ts';
+import { readText, SourceFiles, type SourceField } from '../../repository/files/source-files.ts';
+import type { Inputs } from '../collect-inputs.ts';
+import { listChartsAround } from '../file-roles.ts';
+import type { Finding } from '../findings/finding.ts';
+import { stdinName } from '../input.ts';
 import {
   hasObjectName,
   isGone,
@@ -30,9 +30,9 @@ import {
   type Entry,
   type EntryId,
   type FindingGroup,
-} from './entry.js';
-import type { EarlierFiles } from './evidence.js';
-import { identifyObject, readLineOf } from './written-objects.js';
+} from './entry.ts';
+import type { EarlierFiles } from './evidence.ts';
+import { identifyObject, readLineOf } from './written-objects.ts';
 
 export interface MoveContext {
   /** The directory to which the files of entries are relative. */

@@ -1,14 +1,14 @@
 // Finds the `KIND/NAME` of an object as it is written in its file, which is how a baseline entry
 // names it. This also works for broken YAML, so that an accepted syntax error can follow its object
 // to another file.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   readText,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import { realPathOf } from '../survey.js';
-import type { Diagnostic } from '../types.js';
+} from '../../repository/files/source-files.ts';
+import { realPathOf } from '../survey.ts';
+import type { Diagnostic } from '../types.ts';
 
 /** Returns the YAML document that contains a diagnostic's line. */
 export function findDocumentOf(

@@ -10,44 +10,44 @@
 // The made-up values are only samples, and may be wrong for the chart. So a mistake is left out if
 // a sample may have caused it. The others, such as an unknown field, are reported as warnings.
 import { join } from 'node:path';
-import { checkDocument } from '../../../client/diagnostics/check-file.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { FileResult } from '../../../client/diagnostics/file-result.js';
-import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { isError, isWithin } from '../../../client/diagnostics/problem.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import type { SourceField } from '../../repository/files/source-files.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
+import { checkDocument } from '../../../client/diagnostics/check-file.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { FileResult } from '../../../client/diagnostics/file-result.ts';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { isError, isWithin } from '../../../client/diagnostics/problem.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import type { SourceField } from '../../repository/files/source-files.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
 import {
   renderChart,
   type ChartInput,
   type ChartRendering,
-} from '../../repository/helm/render-chart.js';
-import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
-import { TemplateFiles } from '../../repository/helm/template-files.js';
-import type { Capabilities } from '../../repository/model/chart.js';
-import type { Position } from '../../repository/model/rendering.js';
-import { hasFact, withFact } from '../findings/facts.js';
-import { resultOf, type Input } from '../input.js';
-import type { CaseValues } from './case-values.js';
-import type { ChartCase } from './chart-case.js';
-import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
-import { atTemplate, mistakeKeyOf } from './chart-diagnostics.js';
+} from '../../repository/helm/render-chart.ts';
+import { dependenciesOf } from '../../repository/helm/chart-dependencies.ts';
+import { TemplateFiles } from '../../repository/helm/template-files.ts';
+import type { Capabilities } from '../../repository/model/chart.ts';
+import type { Position } from '../../repository/model/rendering.ts';
+import { hasFact, withFact } from '../findings/facts.ts';
+import { resultOf, type Input } from '../input.ts';
+import type { CaseValues } from './case-values.ts';
+import type { ChartCase } from './chart-case.ts';
+import type { ChartChecks, ChartChecksDeps } from './chart-checks.ts';
+import { atTemplate, mistakeKeyOf } from './chart-diagnostics.ts';
 import {
   listValueEdits,
   rounds,
   sampleText,
   toSetFlag,
   type ValueEdit,
-} from './generated-values.js';
+} from './generated-values.ts';
 import {
   explainHelmFailure,
   mayNeedOtherChart,
   missesBuiltInObject,
   unknownHelper,
   type Failure,
-} from './helm-failure.js';
-import { listValuePaths, readTemplates, type TemplateText } from './template-text.js';
+} from './helm-failure.ts';
+import { listValuePaths, readTemplates, type TemplateText } from './template-text.ts';
 
 /** A case (one chart with one set of values) that Helm has rendered without an error. */
 export interface RenderedCase {

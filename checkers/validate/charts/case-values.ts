@@ -7,33 +7,33 @@
 // 2. the values files and inline values that the user gives, the last one first
 // 3. the defaults: the chart's values.yaml, and then those of its subcharts
 import { join } from 'node:path';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { decodeText } from '../../../apiserver/apimachinery/text-encoding.ts';
 import {
   hasPlaceholder,
   isSamePath,
   isWithin,
   type FieldPath,
-} from '../../../client/diagnostics/problem.js';
-import { findMisspelled } from '../../../client/diagnostics/wording.js';
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import { parseSetFlag, parseSetFlags, withValueAt } from '../../repository/helm/set-values.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import { isInside } from '../../repository/files/root.js';
-import type { SourceFiles } from '../../repository/files/source-files.js';
+} from '../../../client/diagnostics/problem.ts';
+import { findMisspelled } from '../../../client/diagnostics/wording.ts';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.ts';
+import { parseSetFlag, parseSetFlags, withValueAt } from '../../repository/helm/set-values.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import { isInside } from '../../repository/files/root.ts';
+import type { SourceFiles } from '../../repository/files/source-files.ts';
 import {
   fieldAt,
   listDescendants,
   parseFields,
   type SourceField,
-} from '../../repository/files/source-files.js';
-import { realPathOf } from '../survey.js';
-import type { ChartCase } from './chart-case.js';
-import type { TemplateText } from './template-text.js';
-import { listValuePaths } from './template-text.js';
+} from '../../repository/files/source-files.ts';
+import { realPathOf } from '../survey.ts';
+import type { ChartCase } from './chart-case.ts';
+import type { TemplateText } from './template-text.ts';
+import { listValuePaths } from './template-text.ts';
 
 /** A values file, the inline values of an object such as a HelmRelease, or the `--set` flags. */
 interface ValuesSource {

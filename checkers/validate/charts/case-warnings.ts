@@ -2,18 +2,18 @@
 // warning for each: an object that is rendered twice, a `helm.sh/hook` that Helm does not know, and
 // a dependency that `helm dependency build` would refuse.
 import { join } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
-import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { SourceField } from '../../repository/files/source-files.js';
-import type { ChartRendering } from '../../repository/helm/render-chart.js';
-import type { OutdatedDependency } from '../../repository/model/chart.js';
-import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { realPathOf } from '../survey.js';
-import { atTemplate, type Namer } from './chart-diagnostics.js';
-import { ChartOutlines } from './chart-outlines.js';
-import { readTemplates, type TemplateLine } from './template-text.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.ts';
+import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { SourceField } from '../../repository/files/source-files.ts';
+import type { ChartRendering } from '../../repository/helm/render-chart.ts';
+import type { OutdatedDependency } from '../../repository/model/chart.ts';
+import type { RenderedManifest } from '../../repository/model/rendering.ts';
+import { realPathOf } from '../survey.ts';
+import { atTemplate, type Namer } from './chart-diagnostics.ts';
+import { ChartOutlines } from './chart-outlines.ts';
+import { readTemplates, type TemplateLine } from './template-text.ts';
 
 /** Warns about objects in one rendering that have the same group, kind, namespace and name. */
 export function findRepeatedObjects(

@@ -6,10 +6,10 @@
 // - each HelmRelease, Application or `helmCharts` entry that installs it
 //
 // Most flags of a case help to decide whether a missing value is a mistake or is to be expected.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { NotRendered } from '../../repository/model/not-rendered.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { NotRendered } from '../../repository/model/not-rendered.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
 
 export interface ChartCase {
   /** The arguments of the `helm template` command that renders the case. */

@@ -8,64 +8,64 @@
 //
 // A case is one chart with one set of values, and its `owner` is the HelmRelease or the Application
 // that deploys it.
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { checkDocument, type FileOptions } from '../../../client/diagnostics/check-file.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { FileResult } from '../../../client/diagnostics/file-result.js';
-import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { listWithDependencies } from '../../repository/helm/chart-dependencies.js';
-import { readHelmMajorVersion } from '../../repository/helm/helm-template.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
-import type { RenderContext } from '../../repository/model/delivery.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
-import type { SourceFiles } from '../../repository/files/source-files.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import { checkDocument, type FileOptions } from '../../../client/diagnostics/check-file.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { FileResult } from '../../../client/diagnostics/file-result.ts';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { listWithDependencies } from '../../repository/helm/chart-dependencies.ts';
+import { readHelmMajorVersion } from '../../repository/helm/helm-template.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.ts';
+import type { RenderContext } from '../../repository/model/delivery.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.ts';
+import type { SourceFiles } from '../../repository/files/source-files.ts';
 import {
   fieldNameOf,
   parseFields,
   toDocument,
   type SourceField,
-} from '../../repository/files/source-files.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import type { DeployedResults } from '../deployed/deployed-results.js';
-import type { Provenance } from '../deployed/provenance.js';
-import type { SelectedFiles } from '../deployed/selected-files.js';
-import { mergesObjects } from '../../repository/helm/helm-output.js';
-import { withFact } from '../findings/facts.js';
-import { mayBeFilledIn, withPlaceholderFact } from '../findings/placeholders.js';
-import { findingInput, type Input } from '../input.js';
-import { listPatchEdits } from '../kustomize/edits.js';
-import { Placement } from '../kustomize/placement.js';
-import type { SelectedTree } from '../kustomize/select-trees.js';
-import { toCandidate } from '../kustomize/target.js';
-import { traceField, type Trace } from '../kustomize/trace-field.js';
-import { realPathOf } from '../survey.js';
-import { NeedsValues, type ChartCase } from './chart-case.js';
+} from '../../repository/files/source-files.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import type { DeployedResults } from '../deployed/deployed-results.ts';
+import type { Provenance } from '../deployed/provenance.ts';
+import type { SelectedFiles } from '../deployed/selected-files.ts';
+import { mergesObjects } from '../../repository/helm/helm-output.ts';
+import { withFact } from '../findings/facts.ts';
+import { mayBeFilledIn, withPlaceholderFact } from '../findings/placeholders.ts';
+import { findingInput, type Input } from '../input.ts';
+import { listPatchEdits } from '../kustomize/edits.ts';
+import { Placement } from '../kustomize/placement.ts';
+import type { SelectedTree } from '../kustomize/select-trees.ts';
+import { toCandidate } from '../kustomize/target.ts';
+import { traceField, type Trace } from '../kustomize/trace-field.ts';
+import { realPathOf } from '../survey.ts';
+import { NeedsValues, type ChartCase } from './chart-case.ts';
 import {
   atTemplate,
   atValue,
   mistakeKeyOf,
   toRepeatedKeyWarning,
   withoutRepeatedWarnings,
-} from './chart-diagnostics.js';
-import type { Cause, OutputMistake } from './chart-placement.js';
-import { EmptyDefaults } from './empty-defaults.js';
-import { tryOnOtherValues } from './combined-values.js';
+} from './chart-diagnostics.ts';
+import type { Cause, OutputMistake } from './chart-placement.ts';
+import { EmptyDefaults } from './empty-defaults.ts';
+import { tryOnOtherValues } from './combined-values.ts';
 import {
   needsSubstitution,
   needsFurtherValues,
   dependsOnReleaseName,
   listCausingPaths,
-} from './missing-values.js';
-import { declaringFileOf, placeInRepository } from './pulled-chart.js';
-import { RenderedCases } from './rendered-cases.js';
-import { findMisplacedIndent } from './template-mistakes.js';
-import { UncheckedCharts } from './unchecked-charts.js';
-import { WarningPlacement } from './warning-placement.js';
+} from './missing-values.ts';
+import { declaringFileOf, placeInRepository } from './pulled-chart.ts';
+import { RenderedCases } from './rendered-cases.ts';
+import { findMisplacedIndent } from './template-mistakes.ts';
+import { UncheckedCharts } from './unchecked-charts.ts';
+import { WarningPlacement } from './warning-placement.ts';
 
 export interface ChartChecksDeps {
   readonly context: RenderContext;

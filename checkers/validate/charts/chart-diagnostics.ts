@@ -4,18 +4,18 @@
 // without showing credentials.
 //
 // The functions at the end handle repeated YAML keys, and mistakes that are found several times.
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
-import { Locator } from '../../../client/diagnostics/locator.js';
-import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
-import { holdsSecret } from '../../../client/diagnostics/secrets.js';
-import { uniqueBy, getOrCompute } from '../../../runtime/collections/collections.js';
-import { isCredentialKey } from '../../repository/secrets/known-secrets.js';
-import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.js';
-import type { FoundDiagnostic } from '../findings/facts.js';
-import { textOf, type TemplateLine } from './template-text.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import { withLineBreaksOf } from '../../../client/diagnostics/fixes.ts';
+import { Locator } from '../../../client/diagnostics/locator.ts';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.ts';
+import { holdsSecret } from '../../../client/diagnostics/secrets.ts';
+import { uniqueBy, getOrCompute } from '../../../runtime/collections/collections.ts';
+import { isCredentialKey } from '../../repository/secrets/known-secrets.ts';
+import { fieldNameOf, readText, type SourceField } from '../../repository/files/source-files.ts';
+import type { FoundDiagnostic } from '../findings/facts.ts';
+import { textOf, type TemplateLine } from './template-text.ts';
 
 /** Returns the name that a file has in the report. */
 export type Namer = (file: string) => string;

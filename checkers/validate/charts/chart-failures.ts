@@ -12,28 +12,28 @@ import {
   stringOrEmpty,
   type Json,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { Locator } from '../../../client/diagnostics/locator.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import { Locator } from '../../../client/diagnostics/locator.ts';
 import {
   findPaths,
   hasPlaceholder,
   type FieldPath,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import { explainSyntax } from '../../../client/diagnostics/syntax.js';
-import { isIgnoredByGit } from '../../repository/files/find-files.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { NotRendered } from '../../repository/model/not-rendered.js';
-import type { HelmRun, RenderError } from '../../repository/model/rendering.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import { resultOf } from '../input.js';
-import type { CaseValues } from './case-values.js';
-import { NeedsValues, type ChartCase } from './chart-case.js';
-import type { ChartChecks, ChartChecksDeps } from './chart-checks.js';
-import { atTemplate, atValue } from './chart-diagnostics.js';
-import { explainHelmFailure, mayNeedOtherChart, type Failure } from './helm-failure.js';
-import { textOf } from './template-text.js';
+} from '../../../client/diagnostics/problem.ts';
+import { explainSyntax } from '../../../client/diagnostics/syntax.ts';
+import { isIgnoredByGit } from '../../repository/files/find-files.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { NotRendered } from '../../repository/model/not-rendered.ts';
+import type { HelmRun, RenderError } from '../../repository/model/rendering.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import { resultOf } from '../input.ts';
+import type { CaseValues } from './case-values.ts';
+import { NeedsValues, type ChartCase } from './chart-case.ts';
+import type { ChartChecks, ChartChecksDeps } from './chart-checks.ts';
+import { atTemplate, atValue } from './chart-diagnostics.ts';
+import { explainHelmFailure, mayNeedOtherChart, type Failure } from './helm-failure.ts';
+import { textOf } from './template-text.ts';
 
 /** Whether a real installation may have values that the case lacks, and that avoid the failure. */
 function mayPassWithFurtherValues(failure: Failure, chartCase: ChartCase): boolean {

@@ -2,13 +2,13 @@
 // template-outline.ts does the search, by comparing the indentation structure (the outline) of the
 // template with that of the output. This file reads the templates, looks up the helpers that they
 // include, and caches the outlines.
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { readText } from '../../repository/files/source-files.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import { listScopes } from './case-values.js';
-import type { OutputMistake } from './chart-placement.js';
-import { TemplateOutline, type PrintingLine } from './template-outline.js';
-import { readTemplates, TemplateText, type TemplateLine } from './template-text.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import { listScopes } from './case-values.ts';
+import type { OutputMistake } from './chart-placement.ts';
+import { TemplateOutline, type PrintingLine } from './template-outline.ts';
+import { readTemplates, TemplateText, type TemplateLine } from './template-text.ts';
 
 /** One instance serves all renderings of a chart, because an outline does not depend on values. */
 export class ChartOutlines {

@@ -10,30 +10,30 @@
 // A value of the wrong type is blamed without steps 2 and 3. The result also says whether the line
 // reads an empty value or a placeholder, because the caller may then excuse the error.
 // An action is Go's term for `{{ … }}`, and a helper is a named template.
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   memberAt,
   parentOf,
   type FieldPath,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import { withValueAt } from '../../repository/helm/set-values.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import type { SourceField } from '../../repository/files/source-files.js';
-import { isUnknown, type CaseValues, type ChartValue } from './case-values.js';
-import type { MarkedChart } from './marked-chart.js';
+} from '../../../client/diagnostics/problem.ts';
+import { withValueAt } from '../../repository/helm/set-values.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import type { SourceField } from '../../repository/files/source-files.ts';
+import { isUnknown, type CaseValues, type ChartValue } from './case-values.ts';
+import type { MarkedChart } from './marked-chart.ts';
 import {
   findInsertingAction,
   findOutputLine,
   type MarkedDocument,
   type OutputLine,
-} from './marked-chart.js';
-import { listSuspects, looksEmpty } from './suspected-values.js';
-import { findCausingHelper, isMisindented } from './template-mistakes.js';
-import { textOf, type TemplateLine } from './template-text.js';
+} from './marked-chart.ts';
+import { listSuspects, looksEmpty } from './suspected-values.ts';
+import { findCausingHelper, isMisindented } from './template-mistakes.ts';
+import { textOf, type TemplateLine } from './template-text.ts';
 
 /** A mistake in one document of the output. */
 export interface OutputMistake {

@@ -2,10 +2,10 @@
 // describes one: the Kubernetes version that it checks against, the built-in APIs of that version,
 // and the APIs of the CRDs in the repository. For example,
 // `.Capabilities.APIVersions.Has "example.com/v1/Widget"` is true if a file has the CRD of Widget.
-import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { capabilitiesOf, matchApi } from '../../repository/helm/api-versions.js';
-import type { Capabilities } from '../../repository/model/chart.js';
-import { readText } from '../../repository/files/source-files.js';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { capabilitiesOf, matchApi } from '../../repository/helm/api-versions.ts';
+import type { Capabilities } from '../../repository/model/chart.ts';
+import { readText } from '../../repository/files/source-files.ts';
 
 const crdKindLine = /^kind: *["']?CustomResourceDefinition/m;
 

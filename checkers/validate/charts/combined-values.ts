@@ -4,15 +4,15 @@
 // which files belong together. After an error, the file is rendered again on top of each of a few
 // other files (`otherPartialFiles`), to see whether the error disappears.
 import { basename, parse } from 'node:path';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import { checkDocument } from '../../../client/diagnostics/check-file.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { parseFields, readText, type SourceField } from '../../repository/files/source-files.js';
-import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-template.js';
-import { withFact } from '../findings/facts.js';
-import type { ChartCase } from './chart-case.js';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { checkDocument } from '../../../client/diagnostics/check-file.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import { parseFields, readText, type SourceField } from '../../repository/files/source-files.ts';
+import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-template.ts';
+import { withFact } from '../findings/facts.ts';
+import type { ChartCase } from './chart-case.ts';
 
 /** An error that a values file causes. */
 interface ValuesMistake {

@@ -12,22 +12,22 @@
 // An empty value is excused only if it starts in a partial case, such as a chart's defaults, to
 // which an installation may add values. With nested parents, the topmost one must be partial.
 import { basename } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   stringOrEmpty,
   type Json,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { getOrCompute, uniqueBy } from '../../../runtime/collections/collections.js';
-import { parseFields } from '../../repository/files/source-files.js';
-import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-template.js';
-import { readInlineValue } from '../deployed/delivery-values.js';
-import type { Provenance } from '../deployed/provenance.js';
-import type { CaseValues } from './case-values.js';
-import type { ChartCase } from './chart-case.js';
-import type { RenderedCases } from './rendered-cases.js';
-import { readTemplates } from './template-text.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import { getOrCompute, uniqueBy } from '../../../runtime/collections/collections.ts';
+import { parseFields } from '../../repository/files/source-files.ts';
+import { runHelmTemplate, type HelmContext } from '../../repository/helm/helm-template.ts';
+import { readInlineValue } from '../deployed/delivery-values.ts';
+import type { Provenance } from '../deployed/provenance.ts';
+import type { CaseValues } from './case-values.ts';
+import type { ChartCase } from './chart-case.ts';
+import type { RenderedCases } from './rendered-cases.ts';
+import { readTemplates } from './template-text.ts';
 
 /** This text is valid in a name, and unlikely to occur in a chart. */
 const marker = 'zqempty';

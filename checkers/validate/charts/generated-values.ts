@@ -5,19 +5,19 @@
 //
 // There are two rounds, so that the safer edits are tried first. Round 1 sets well-known keys such
 // as `enabled` and `tolerations`. Round 2 sets most other booleans, numbers and names.
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   isSamePath,
   isWithin,
   parentOf,
   type FieldPath,
-} from '../../../client/diagnostics/problem.js';
-import { uniqueBy } from '../../../runtime/collections/collections.js';
-import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import type { CaseValues, ChartValue } from './case-values.js';
-import { listValuePaths, type TemplateText } from './template-text.js';
+} from '../../../client/diagnostics/problem.ts';
+import { uniqueBy } from '../../../runtime/collections/collections.ts';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.ts';
+import type { CaseValues, ChartValue } from './case-values.ts';
+import { listValuePaths, type TemplateText } from './template-text.ts';
 
 /** One value to set, by its path below `.Values`. */
 export interface ValueEdit {

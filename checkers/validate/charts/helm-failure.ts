@@ -8,26 +8,26 @@
 // Helm's errors have no codes, so this file searches their text. The comment of each pattern shows
 // a message of Helm 3 or 4 that it matches.
 import { basename, join } from 'node:path';
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   hasPlaceholder,
   isSamePath,
   isWithin,
   type FieldPath,
-} from '../../../client/diagnostics/problem.js';
-import { abbreviate, findMisspelled } from '../../../client/diagnostics/wording.js';
-import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
-import { withoutAddedSuffix } from '../../repository/helm/dependencies.js';
-import { deliberateFailure } from '../../repository/helm/helm-output.js';
-import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.js';
-import { NotRendered } from '../../repository/model/not-rendered.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
-import type { SourceFiles } from '../../repository/files/source-files.js';
-import { fieldAt, readText, type SourceField } from '../../repository/files/source-files.js';
-import { realPathOf } from '../survey.js';
-import { isUnknown, type CaseValues, type ChartValue } from './case-values.js';
-import { TemplateText, textOf, type TemplateLine } from './template-text.js';
+} from '../../../client/diagnostics/problem.ts';
+import { abbreviate, findMisspelled } from '../../../client/diagnostics/wording.ts';
+import { dependenciesOf } from '../../repository/helm/chart-dependencies.ts';
+import { withoutAddedSuffix } from '../../repository/helm/dependencies.ts';
+import { deliberateFailure } from '../../repository/helm/helm-output.ts';
+import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.ts';
+import { NotRendered } from '../../repository/model/not-rendered.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
+import type { SourceFiles } from '../../repository/files/source-files.ts';
+import { fieldAt, readText, type SourceField } from '../../repository/files/source-files.ts';
+import { realPathOf } from '../survey.ts';
+import { isUnknown, type CaseValues, type ChartValue } from './case-values.ts';
+import { TemplateText, textOf, type TemplateLine } from './template-text.ts';
 
 export type Explanation =
   /** The failure shows no mistake, as when Helm is too old, so the chart is left unchecked. */

@@ -13,22 +13,22 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
-import { maxBy } from '../../../runtime/collections/collections.js';
-import { copyChart, listChartFiles } from '../../repository/helm/chart-files.js';
-import { withoutAddedSuffix } from '../../repository/helm/dependencies.js';
-import { runHelmTemplate } from '../../repository/helm/helm-template.js';
-import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.js';
-import type { RenderContext } from '../../repository/model/delivery.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
-import { readText, type SourceField } from '../../repository/files/source-files.js';
-import { realPathOf } from '../survey.js';
+import { maxBy } from '../../../runtime/collections/collections.ts';
+import { copyChart, listChartFiles } from '../../repository/helm/chart-files.ts';
+import { withoutAddedSuffix } from '../../repository/helm/dependencies.ts';
+import { runHelmTemplate } from '../../repository/helm/helm-template.ts';
+import { isTemplateFile, TemplateFiles } from '../../repository/helm/template-files.ts';
+import type { RenderContext } from '../../repository/model/delivery.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
+import { readText, type SourceField } from '../../repository/files/source-files.ts';
+import { realPathOf } from '../survey.ts';
 import {
   indentOf,
   listTemplates,
   TemplateText,
   textOf,
   type TemplateLine,
-} from './template-text.js';
+} from './template-text.ts';
 
 /** Captures the template's index and the line number: 3 and 12 in `zq3x12qz`. */
 const marker = /zq(\d+)x(\d+)qz/;

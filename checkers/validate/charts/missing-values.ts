@@ -4,22 +4,22 @@
 // leave `image.repository` empty for the chart's user to set.
 //
 // The callers leave out a mistake that is explained here, or report the case as not checked.
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
-import { checkFile } from '../../../client/diagnostics/check-file.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import type { SourceFiles } from '../../repository/files/source-files.js';
-import type { CompleteChart } from '../../repository/model/chart.js';
-import { LacksDependency } from '../../repository/model/not-rendered.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
-import { dummyValue, variable } from '../findings/placeholders.js';
-import { CaseValues, type ChartValue } from './case-values.js';
-import type { ChartCase } from './chart-case.js';
-import type { Cause, OutputMistake } from './chart-placement.js';
-import { textOf } from './template-text.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.ts';
+import { checkFile } from '../../../client/diagnostics/check-file.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import type { SourceFiles } from '../../repository/files/source-files.ts';
+import type { CompleteChart } from '../../repository/model/chart.ts';
+import { LacksDependency } from '../../repository/model/not-rendered.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
+import { dummyValue, variable } from '../findings/placeholders.ts';
+import { CaseValues, type ChartValue } from './case-values.ts';
+import type { ChartCase } from './chart-case.ts';
+import type { Cause, OutputMistake } from './chart-placement.ts';
+import { textOf } from './template-text.ts';
 
 /**
  * Whether a value is a map inside a list that the user has set, such as `{name: http}` in `ports`.

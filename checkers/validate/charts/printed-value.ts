@@ -7,18 +7,18 @@
 //    `toYaml`, this step is skipped if it would leave no value.
 // 3. If several remain, the keys above them decide: `limits.memory` fits, and `requests.memory`
 //    does not.
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   isSamePath,
   isWithin,
   parentOf,
   type FieldPath,
   memberAt,
-} from '../../../client/diagnostics/problem.js';
-import type { CaseValues, ChartValue } from './case-values.js';
-import type { PrintingLine } from './template-outline.js';
-import { textOf, type TemplateLine } from './template-text.js';
+} from '../../../client/diagnostics/problem.ts';
+import type { CaseValues, ChartValue } from './case-values.ts';
+import type { PrintingLine } from './template-outline.ts';
+import { textOf, type TemplateLine } from './template-text.ts';
 
 /** A field of Helm's output. */
 interface PrintedField {

@@ -2,15 +2,15 @@
 // such a chart, so an error in its `templates/deployment.yaml` is reported at the HelmRelease,
 // Application or kustomization that names the chart. A finding that is already in one of the user's
 // files, such as at a value of the HelmRelease, stays there.
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { findPaths } from '../../../client/diagnostics/problem.js';
-import { isInside } from '../../repository/files/root.js';
-import { isFile } from '../../repository/model/project-format.js';
-import type { Provenance } from '../deployed/provenance.js';
-import type { SelectedFiles } from '../deployed/selected-files.js';
-import { withFact, type FoundDiagnostic } from '../findings/facts.js';
-import type { Input } from '../input.js';
-import type { ChartCase } from './chart-case.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import { findPaths } from '../../../client/diagnostics/problem.ts';
+import { isInside } from '../../repository/files/root.ts';
+import { isFile } from '../../repository/model/project-format.ts';
+import type { Provenance } from '../deployed/provenance.ts';
+import type { SelectedFiles } from '../deployed/selected-files.ts';
+import { withFact, type FoundDiagnostic } from '../findings/facts.ts';
+import type { Input } from '../input.ts';
+import type { ChartCase } from './chart-case.ts';
 
 interface PlacementDeps {
   readonly provenance: Provenance;

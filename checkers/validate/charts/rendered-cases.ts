@@ -4,18 +4,18 @@
 // A value may be written in another chart. In an Argo CD app of apps, a parent chart renders the
 // Application that owns the case, and passes some of its own values on. So the value `memory` of
 // the child chart may be written as `apps[3].values.memory` in the parent's values.yaml.
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isSamePath, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { fieldAt, selectFields, type SourceField } from '../../repository/files/source-files.js';
-import type { RenderContext } from '../../repository/model/delivery.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
-import type { Provenance } from '../deployed/provenance.js';
-import { CaseValues, type ChartValue } from './case-values.js';
-import type { ChartCase } from './chart-case.js';
-import { ChartPlacement } from './chart-placement.js';
-import { MarkedChart } from './marked-chart.js';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { isSamePath, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { fieldAt, selectFields, type SourceField } from '../../repository/files/source-files.ts';
+import type { RenderContext } from '../../repository/model/delivery.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
+import type { Provenance } from '../deployed/provenance.ts';
+import { CaseValues, type ChartValue } from './case-values.ts';
+import type { ChartCase } from './chart-case.ts';
+import { ChartPlacement } from './chart-placement.ts';
+import { MarkedChart } from './marked-chart.ts';
 
 interface RenderedCasesDeps {
   readonly context: RenderContext;

@@ -5,19 +5,19 @@
 // `spec.type: Clusterip`. The value `service.type: Clusterip` ranks first: it has the same content,
 // the line reads it, and its last key is that of the field. A value whose content does not resemble
 // the field's is never a suspect.
-import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   isWithin,
   memberAt,
   needsQuotes,
   type FieldPath,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import { mayBreakName } from '../deployed/delivery-causes.js';
-import type { ChartValue } from './case-values.js';
-import { listValuePaths } from './template-text.js';
+} from '../../../client/diagnostics/problem.ts';
+import { mayBreakName } from '../deployed/delivery-causes.ts';
+import type { ChartValue } from './case-values.ts';
+import { listValuePaths } from './template-text.ts';
 
 /**
  * The points that a value scores for each sign that it is the cause. `countSharedKeys` adds more.

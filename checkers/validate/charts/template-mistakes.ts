@@ -4,12 +4,12 @@
 // - `indent` where `nindent` is needed, as in `{{- toYaml . | indent 4 }}`
 // - an `nindent` with the wrong width
 // - text in a helper (a named template) that makes a name invalid, as in `printf "%s_db"`
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Problem } from '../../../client/diagnostics/problem.js';
-import { mayBreakName } from '../deployed/delivery-causes.js';
-import { insertedIndentOf, type OutputLine } from './marked-chart.js';
-import type { TemplateText } from './template-text.js';
-import { indentOf, listIncludedNames, textOf, type TemplateLine } from './template-text.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Problem } from '../../../client/diagnostics/problem.ts';
+import { mayBreakName } from '../deployed/delivery-causes.ts';
+import { insertedIndentOf, type OutputLine } from './marked-chart.ts';
+import type { TemplateText } from './template-text.ts';
+import { indentOf, listIncludedNames, textOf, type TemplateLine } from './template-text.ts';
 
 /** Matches `{{- toYaml . | indent 4 }}`, whose `{{-` joins the output to the line above. */
 const indentAfterTrim = /^\s*\{\{-(?:.*[|(])? *indent\b/;

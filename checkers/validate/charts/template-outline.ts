@@ -13,15 +13,15 @@
 // an action, which prints whole lines, an insertion.
 //
 // The search evaluates no condition, so it may choose the wrong one of two similar `if` branches.
-import { maxBy } from '../../../runtime/collections/collections.js';
-import { insertedIndentOf } from './marked-chart.js';
+import { maxBy } from '../../../runtime/collections/collections.ts';
+import { insertedIndentOf } from './marked-chart.ts';
 import {
   indentOf,
   listIncludedNames,
   textOf,
   type TemplateLine,
   type TemplateText,
-} from './template-text.js';
+} from './template-text.ts';
 
 /** A document, a list item, a key with its value, or an insertion. */
 interface OutlineNode<Line> {

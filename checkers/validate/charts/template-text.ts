@@ -3,9 +3,9 @@
 // a line reads. That is enough to find the line of a mistake. Whether an object is valid is always
 // decided from Helm's real output.
 import { join } from 'node:path';
-import type { FieldPath } from '../../../client/diagnostics/problem.js';
-import { readText } from '../../repository/files/source-files.js';
-import { listChartFiles } from '../../repository/helm/chart-files.js';
+import type { FieldPath } from '../../../client/diagnostics/problem.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import { listChartFiles } from '../../repository/helm/chart-files.ts';
 
 /**
  * Returns a chart's templates as relative paths, such as `templates/a.yaml` or

@@ -5,19 +5,19 @@
 //   `the chart web was not checked, because it needs values`.
 // - A downloaded chart is listed by the name of its case, such as the HelmRelease that installs it.
 import { dirname, join, relative } from 'node:path';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import type { CompleteChart } from '../../repository/model/chart.js';
-import { LacksDependency, NotPublished, NotRendered } from '../../repository/model/not-rendered.js';
-import type { DeployedResults } from '../deployed/deployed-results.js';
-import type { Provenance } from '../deployed/provenance.js';
-import type { SelectedFiles } from '../deployed/selected-files.js';
-import { withFact } from '../findings/facts.js';
-import { findingInput } from '../input.js';
-import { placeAtLine } from '../kustomize/placement.js';
-import { findRefusedDependencies } from './case-warnings.js';
-import { NeedsValues, type ChartCase } from './chart-case.js';
-import { declaringFileOf } from './pulled-chart.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import type { CompleteChart } from '../../repository/model/chart.ts';
+import { LacksDependency, NotPublished, NotRendered } from '../../repository/model/not-rendered.ts';
+import type { DeployedResults } from '../deployed/deployed-results.ts';
+import type { Provenance } from '../deployed/provenance.ts';
+import type { SelectedFiles } from '../deployed/selected-files.ts';
+import { withFact } from '../findings/facts.ts';
+import { findingInput } from '../input.ts';
+import { placeAtLine } from '../kustomize/placement.ts';
+import { findRefusedDependencies } from './case-warnings.ts';
+import { NeedsValues, type ChartCase } from './chart-case.ts';
+import { declaringFileOf } from './pulled-chart.ts';
 
 interface UncheckedChartsDeps {
   readonly selected: SelectedFiles;

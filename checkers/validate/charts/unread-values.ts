@@ -5,21 +5,21 @@
 // 1. The chart's defaults lack the key, but have a similar one that the user has not set.
 // 2. No template or values file refers to the key.
 // 3. Helm's output stays the same when the key gets another value.
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { isWithin, parentOf, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { findMisspelled } from '../../../client/diagnostics/wording.js';
-import type { SourceField } from '../../repository/files/source-files.js';
-import { dependenciesOf } from '../../repository/helm/chart-dependencies.js';
-import { listChartFiles } from '../../repository/helm/chart-files.js';
-import { runHelmTemplate } from '../../repository/helm/helm-template.js';
-import type { ChartRendering } from '../../repository/helm/render-chart.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import type { HelmRun } from '../../repository/model/rendering.js';
-import type { CaseValues } from './case-values.js';
-import type { ChartChecksDeps } from './chart-checks.js';
-import { atValue, type Namer } from './chart-diagnostics.js';
-import { listValuePaths, readTemplates } from './template-text.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import { isWithin, parentOf, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import { findMisspelled } from '../../../client/diagnostics/wording.ts';
+import type { SourceField } from '../../repository/files/source-files.ts';
+import { dependenciesOf } from '../../repository/helm/chart-dependencies.ts';
+import { listChartFiles } from '../../repository/helm/chart-files.ts';
+import { runHelmTemplate } from '../../repository/helm/helm-template.ts';
+import type { ChartRendering } from '../../repository/helm/render-chart.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import type { HelmRun } from '../../repository/model/rendering.ts';
+import type { CaseValues } from './case-values.ts';
+import type { ChartChecksDeps } from './chart-checks.ts';
+import { atValue, type Namer } from './chart-diagnostics.ts';
+import { listValuePaths, readTemplates } from './template-text.ts';
 
 /** Testing a key costs up to two renderings. */
 const maxSuspects = 5;

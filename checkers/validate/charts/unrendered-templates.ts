@@ -3,13 +3,13 @@
 // names these templates, so that the user knows that they were not checked.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readText } from '../../repository/files/source-files.js';
-import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
-import { roleInChart } from '../../repository/helm/chart-file.js';
-import { listChartFiles, readHelmIgnore } from '../../repository/helm/chart-files.js';
-import { isArchive } from '../../repository/model/project-format.js';
-import { realPathOf } from '../survey.js';
-import { listScopes } from './case-values.js';
+import { readText } from '../../repository/files/source-files.ts';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.ts';
+import { roleInChart } from '../../repository/helm/chart-file.ts';
+import { listChartFiles, readHelmIgnore } from '../../repository/helm/chart-files.ts';
+import { isArchive } from '../../repository/model/project-format.ts';
+import { realPathOf } from '../survey.ts';
+import { listScopes } from './case-values.ts';
 
 /**
  * Returns the paths of the unused templates of a chart and its subcharts. A subchart in a `.tgz`

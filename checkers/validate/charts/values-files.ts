@@ -8,16 +8,16 @@
 //
 // The values of HelmReleases and Applications are not collected here.
 import { basename, isAbsolute, join } from 'node:path';
-import { isIgnoredByGit } from '../../repository/files/find-files.js';
-import { expandPathPattern } from '../../repository/files/path-pattern.js';
-import { leadsOut } from '../../repository/files/root.js';
-import { parseFields, readText } from '../../repository/files/source-files.js';
-import { pathNameOf } from '../../repository/files/working-directory.js';
-import { isFile } from '../../repository/model/project-format.js';
-import type { DeployedResults } from '../deployed/deployed-results.js';
-import type { Survey } from '../host.js';
-import type { Run } from '../prepare-run.js';
-import { realPathOf } from '../survey.js';
+import { isIgnoredByGit } from '../../repository/files/find-files.ts';
+import { expandPathPattern } from '../../repository/files/path-pattern.ts';
+import { leadsOut } from '../../repository/files/root.ts';
+import { parseFields, readText } from '../../repository/files/source-files.ts';
+import { pathNameOf } from '../../repository/files/working-directory.ts';
+import { isFile } from '../../repository/model/project-format.ts';
+import type { DeployedResults } from '../deployed/deployed-results.ts';
+import type { Survey } from '../host.ts';
+import type { Run } from '../prepare-run.ts';
+import { realPathOf } from '../survey.ts';
 
 /** The chart-testing tool installs a chart once with each of these files. */
 const ciValues = 'ci/*-values.yaml';

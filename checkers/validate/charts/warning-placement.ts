@@ -9,24 +9,24 @@
 // This file only reads templates and values. For an error, chart-placement.ts renders the chart
 // again, which is more exact. That would be too slow for warnings, because users often leave them
 // unfixed, and every run may have to place one in each of a hundred renderings.
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { checkDocument } from '../../../client/diagnostics/check-file.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { toDocument, type SourceField } from '../../repository/files/source-files.js';
-import { withValueAt } from '../../repository/helm/set-values.js';
-import { withFact } from '../findings/facts.js';
-import type { ChartValue } from './case-values.js';
-import type { ChartCase } from './chart-case.js';
-import { atTemplate, atValue, type Namer } from './chart-diagnostics.js';
-import { ChartOutlines } from './chart-outlines.js';
-import { otherThan, type OutputMistake } from './chart-placement.js';
-import { findPrintedValue } from './printed-value.js';
-import type { RenderedCases } from './rendered-cases.js';
-import type { PrintingLine } from './template-outline.js';
-import { textOf } from './template-text.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { checkDocument } from '../../../client/diagnostics/check-file.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { toDocument, type SourceField } from '../../repository/files/source-files.ts';
+import { withValueAt } from '../../repository/helm/set-values.ts';
+import { withFact } from '../findings/facts.ts';
+import type { ChartValue } from './case-values.ts';
+import type { ChartCase } from './chart-case.ts';
+import { atTemplate, atValue, type Namer } from './chart-diagnostics.ts';
+import { ChartOutlines } from './chart-outlines.ts';
+import { otherThan, type OutputMistake } from './chart-placement.ts';
+import { findPrintedValue } from './printed-value.ts';
+import type { RenderedCases } from './rendered-cases.ts';
+import type { PrintingLine } from './template-outline.ts';
+import { textOf } from './template-text.ts';
 
 export class WarningPlacement {
   readonly #cases: RenderedCases;

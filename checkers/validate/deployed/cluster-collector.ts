@@ -10,32 +10,32 @@
 //    such as the HelmRepository of a selected HelmRelease. Only a rendered cluster shows what is
 //    missing, so the cluster is then rendered again with its suppliers.
 import { resolve } from 'node:path';
-import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
+import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
 import {
   collectDeliveries,
   DeliveryLimitError,
-} from '../../repository/clusters/collect-deliveries.js';
-import { fieldNameOf, type SourceField } from '../../repository/files/source-files.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import { findFluxInstallation } from '../../repository/flux/flux-installation.js';
-import { listUnusedSources } from '../../repository/flux/flux-sources.js';
-import { listHelmCharts, type HelmChartEntry } from '../../repository/helm/helm-charts.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import type { Delivery, DeliveryContext, Release } from '../../repository/model/delivery.js';
-import { KnownManifests } from '../../repository/model/known-manifests.js';
-import { NotRendered, Pinned } from '../../repository/model/not-rendered.js';
-import type { Rendering } from '../../repository/model/rendering.js';
-import type { ChartChecksDeps } from '../charts/chart-checks.js';
-import type { ChartRenderer } from '../charts/chart-renderer.js';
-import type { Survey } from '../host.js';
-import { usesRemoteCharts, type Run } from '../prepare-run.js';
-import { Unaffected, type Cluster } from './cluster.js';
-import { DataFiles } from './data-files.js';
-import type { DeliveryChecks } from './delivery-checks.js';
-import { listSharedSources, type Entrypoint } from './entrypoints.js';
-import { findSkippedSuppliers, hasAffectedReferences } from './references.js';
-import { noRemoteCharts } from './remote-charts.js';
+} from '../../repository/clusters/collect-deliveries.ts';
+import { fieldNameOf, type SourceField } from '../../repository/files/source-files.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import { findFluxInstallation } from '../../repository/flux/flux-installation.ts';
+import { listUnusedSources } from '../../repository/flux/flux-sources.ts';
+import { listHelmCharts, type HelmChartEntry } from '../../repository/helm/helm-charts.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import type { Delivery, DeliveryContext, Release } from '../../repository/model/delivery.ts';
+import { KnownManifests } from '../../repository/model/known-manifests.ts';
+import { NotRendered, Pinned } from '../../repository/model/not-rendered.ts';
+import type { Rendering } from '../../repository/model/rendering.ts';
+import type { ChartChecksDeps } from '../charts/chart-checks.ts';
+import type { ChartRenderer } from '../charts/chart-renderer.ts';
+import type { Survey } from '../host.ts';
+import { usesRemoteCharts, type Run } from '../prepare-run.ts';
+import { Unaffected, type Cluster } from './cluster.ts';
+import { DataFiles } from './data-files.ts';
+import type { DeliveryChecks } from './delivery-checks.ts';
+import { listSharedSources, type Entrypoint } from './entrypoints.ts';
+import { findSkippedSuppliers, hasAffectedReferences } from './references.ts';
+import { noRemoteCharts } from './remote-charts.ts';
 
 export interface ClusterCollectorDeps extends ChartChecksDeps {
   readonly survey: Survey;

@@ -8,16 +8,16 @@
 // entrypoint, such as `clusters/prod`, with all deliveries that follow from it. render-deployed.ts
 // adds each cluster here after rendering it.
 import { join } from 'node:path';
-import { groupKindOf } from '../../group-kind.js';
-import { isBootstrapKustomization } from '../../repository/clusters/bootstrap.js';
-import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
-import { isInside, portablePath } from '../../repository/files/root.js';
-import { isExcluded, isExcludedByDefault } from '../../repository/flux/flux-exclusions.js';
-import { listCopiedPaths } from '../../repository/flux/flux-sources.js';
-import type { Rendering } from '../../repository/model/rendering.js';
-import type { Survey } from '../host.js';
-import { isUnrendered, type Cluster } from './cluster.js';
-import type { Entrypoint } from './entrypoints.js';
+import { groupKindOf } from '../../group-kind.ts';
+import { isBootstrapKustomization } from '../../repository/clusters/bootstrap.ts';
+import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.ts';
+import { isInside, portablePath } from '../../repository/files/root.ts';
+import { isExcluded, isExcludedByDefault } from '../../repository/flux/flux-exclusions.ts';
+import { listCopiedPaths } from '../../repository/flux/flux-sources.ts';
+import type { Rendering } from '../../repository/model/rendering.ts';
+import type { Survey } from '../host.ts';
+import { isUnrendered, type Cluster } from './cluster.ts';
+import type { Entrypoint } from './entrypoints.ts';
 
 /** The methods take real paths, in which symbolic links are resolved. */
 export class ClusterCoverage {

@@ -10,18 +10,18 @@
 //
 // A wrong "no" would hide mistakes, so the answer is "yes" whenever the search is uncertain.
 import { dirname, join } from 'node:path';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { listEntries } from '../../repository/files/find-files.js';
-import { withinSource } from '../../repository/flux/flux-sources.js';
-import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import { isKustomizationFile } from '../../repository/kustomize/program.js';
-import { leadsOut, resolveInside } from '../../repository/files/root.js';
-import { readText } from '../../repository/files/source-files.js';
-import { realPathOf, type SurveyedRepository } from '../survey.js';
-import type { Entrypoint } from './entrypoints.js';
-import { listDirectories, parseMentions, type Mentions } from './mentions.js';
-import type { SelectedFiles } from './selected-files.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { listEntries } from '../../repository/files/find-files.ts';
+import { withinSource } from '../../repository/flux/flux-sources.ts';
+import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.ts';
+import { isKustomizationFile } from '../../repository/kustomize/program.ts';
+import { leadsOut, resolveInside } from '../../repository/files/root.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import { realPathOf, type SurveyedRepository } from '../survey.ts';
+import type { Entrypoint } from './entrypoints.ts';
+import { listDirectories, parseMentions, type Mentions } from './mentions.ts';
+import type { SelectedFiles } from './selected-files.ts';
 
 export class ClusterReach {
   readonly #survey: SurveyedRepository;

@@ -4,10 +4,10 @@
 // those in `clusters/prod`. Each Flux or Argo CD object there is a delivery, which applies further
 // manifests or a Helm release, and those may contain further deliveries. Each cluster has its own
 // sources, variables and CRDs. cluster-collector.ts creates the `Cluster` values.
-import type { Tree } from '../../repository/kustomize/tree.js';
-import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
-import { NotRendered } from '../../repository/model/not-rendered.js';
-import type { Rendering } from '../../repository/model/rendering.js';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import type { Delivery, DeliveryContext } from '../../repository/model/delivery.ts';
+import { NotRendered } from '../../repository/model/not-rendered.ts';
+import type { Rendering } from '../../repository/model/rendering.ts';
 
 export interface Cluster {
   /**

@@ -5,10 +5,10 @@
 // Kustomization with `substituteFrom: [{kind: ConfigMap, name: settings}]` cannot be rendered
 // without the file that defines `settings`. The search reads only text, so it may find too many
 // files.
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import type { SourceFiles } from '../../repository/files/source-files.js';
-import { readText } from '../../repository/files/source-files.js';
-import type { Survey } from '../host.js';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import type { SourceFiles } from '../../repository/files/source-files.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import type { Survey } from '../host.ts';
 
 /** Matches `kind: Secret` or `kind: ConfigMap` in YAML or JSON, or `secretGenerator:`. */
 const configMapOrSecret =

@@ -10,16 +10,16 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   findPaths,
   memberAt,
   needsQuotes,
   type FieldPath,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import type { SourceField } from '../../repository/files/source-files.js';
-import type { Trace } from '../kustomize/trace-field.js';
+} from '../../../client/diagnostics/problem.ts';
+import type { SourceField } from '../../repository/files/source-files.ts';
+import type { Trace } from '../kustomize/trace-field.ts';
 
 /** A Flux variable. */
 export interface Variable {

@@ -10,50 +10,50 @@
 //
 // Each finding is placed at the line that causes it, which may be in the owner, in a kustomization
 // or in a manifest. A `tree` is a kustomization with all files that it includes.
-import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.js';
-import { isVariableName } from '../../repository/flux/flux-variables.js';
-import type { Problem } from '../../../client/diagnostics/problem.js';
-import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import { isKustomizationFile } from '../../repository/kustomize/program.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import type { Delivery, DeliveryContent, VariableUse } from '../../repository/model/delivery.js';
+import { getObject, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { stringOrEmpty, type KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.ts';
+import { isVariableName } from '../../repository/flux/flux-variables.ts';
+import type { Problem } from '../../../client/diagnostics/problem.ts';
+import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.ts';
+import { isKustomizationFile } from '../../repository/kustomize/program.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.ts';
+import type { Delivery, DeliveryContent, VariableUse } from '../../repository/model/delivery.ts';
 import {
   findPaths,
   hasPlaceholder,
   memberAt,
   type FieldPath,
-} from '../../../client/diagnostics/problem.js';
-import { RemoteSource, type NotRendered } from '../../repository/model/not-rendered.js';
-import type { RenderedManifest, RenderError, Rendering } from '../../repository/model/rendering.js';
-import { describeRemoteBase } from '../../repository/overlay/build-inputs.js';
+} from '../../../client/diagnostics/problem.ts';
+import { RemoteSource, type NotRendered } from '../../repository/model/not-rendered.ts';
+import type { RenderedManifest, RenderError, Rendering } from '../../repository/model/rendering.ts';
+import { describeRemoteBase } from '../../repository/overlay/build-inputs.ts';
 import {
   fieldNameOf,
   listDescendants,
   type SourceField,
-} from '../../repository/files/source-files.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import type { ChartChecks } from '../charts/chart-checks.js';
-import type { ChartFailures } from '../charts/chart-failures.js';
-import { withFact, type WithFacts } from '../findings/facts.js';
-import { resultOf, type Input } from '../input.js';
-import { explainBuildFailure } from '../kustomize/build-failure.js';
-import { toBuiltObject } from '../kustomize/built-object.js';
-import { placeAtLine, placeProblem, withPatchesOf } from '../kustomize/placement.js';
-import type { SelectedTree, TreeDelivery } from '../kustomize/select-trees.js';
-import type { TreeOutcome } from '../kustomize/tree-outcome.js';
-import { usesRemoteCharts, type Run } from '../prepare-run.js';
-import type { Cluster } from './cluster.js';
-import type { DeployedResults } from './deployed-results.js';
-import { findText, type Provenance } from './provenance.js';
-import { checkReferences, hasAffectedReferences } from './references.js';
-import { checkValues, describeMissingPath } from './release-values.js';
-import type { SelectedFiles } from './selected-files.js';
-import { VariableNames } from './variable-names.js';
+} from '../../repository/files/source-files.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import type { ChartChecks } from '../charts/chart-checks.ts';
+import type { ChartFailures } from '../charts/chart-failures.ts';
+import { withFact, type WithFacts } from '../findings/facts.ts';
+import { resultOf, type Input } from '../input.ts';
+import { explainBuildFailure } from '../kustomize/build-failure.ts';
+import { toBuiltObject } from '../kustomize/built-object.ts';
+import { placeAtLine, placeProblem, withPatchesOf } from '../kustomize/placement.ts';
+import type { SelectedTree, TreeDelivery } from '../kustomize/select-trees.ts';
+import type { TreeOutcome } from '../kustomize/tree-outcome.ts';
+import { usesRemoteCharts, type Run } from '../prepare-run.ts';
+import type { Cluster } from './cluster.ts';
+import type { DeployedResults } from './deployed-results.ts';
+import { findText, type Provenance } from './provenance.ts';
+import { checkReferences, hasAffectedReferences } from './references.ts';
+import { checkValues, describeMissingPath } from './release-values.ts';
+import type { SelectedFiles } from './selected-files.ts';
+import { VariableNames } from './variable-names.ts';
 
 export interface DeliveryChecksDeps {
   readonly run: Run;

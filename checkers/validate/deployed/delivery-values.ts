@@ -9,18 +9,18 @@
 //
 // `valuePath` is always a path in the chart's values, such as `['image', 'tag']`. A `SourceField`
 // is a field of a YAML file, with its position.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { fieldAt, type SourceField, parseFields } from '../../repository/files/source-files.js';
-import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import { isKustomizationFile } from '../../repository/kustomize/program.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { fieldAt, type SourceField, parseFields } from '../../repository/files/source-files.ts';
+import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.ts';
+import { isKustomizationFile } from '../../repository/kustomize/program.ts';
 import {
   findPaths,
   isSamePath,
   memberAt,
   type FieldPath,
-} from '../../../client/diagnostics/problem.js';
-import { readInline } from '../kustomize/edits.js';
+} from '../../../client/diagnostics/problem.ts';
+import { readInline } from '../kustomize/edits.ts';
 
 /** Matches each field with values, such as `spec.values` or `spec.source.helm.valuesObject`. */
 const valuesField = /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/;

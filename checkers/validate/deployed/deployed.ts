@@ -4,13 +4,13 @@
 //
 // The type has a file of its own, so that a run without charts and deliveries does not load the
 // renderers.
-import type { Tree } from '../../repository/kustomize/tree.js';
-import type { Input } from '../input.js';
-import type { SelectedTree } from '../kustomize/select-trees.js';
-import type { TreeOutcome } from '../kustomize/tree-outcome.js';
-import type { MissingRenderer } from '../missing-programs.js';
-import type { NotRenderedSource } from '../types.js';
-import type { ClusterCoverage } from './cluster-coverage.js';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import type { Input } from '../input.ts';
+import type { SelectedTree } from '../kustomize/select-trees.ts';
+import type { TreeOutcome } from '../kustomize/tree-outcome.ts';
+import type { MissingRenderer } from '../missing-programs.ts';
+import type { NotRenderedSource } from '../types.ts';
+import type { ClusterCoverage } from './cluster-coverage.ts';
 
 export interface Deployed {
   /**

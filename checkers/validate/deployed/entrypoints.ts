@@ -14,24 +14,24 @@
 // Each entrypoint is checked as a cluster of its own, because two clusters often have objects of
 // the same name.
 import { basename, dirname, join } from 'node:path';
-import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { append } from '../../../runtime/collections/collections.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { GitOpsFiles } from '../../repository/clusters/gitops-files.js';
-import { isInside } from '../../repository/files/root.js';
-import { hasKustomization, isKustomizationFile } from '../../repository/kustomize/program.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { bootstrapFileName } from '../../repository/model/project-format.js';
-import type { RenderedManifest } from '../../repository/model/rendering.js';
-import type { SourceFiles } from '../../repository/files/source-files.js';
-import { readText } from '../../repository/files/source-files.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import { FileRoles, listChartsAround } from '../file-roles.js';
-import type { Survey } from '../host.js';
-import { realPathOf } from '../survey.js';
-import type { DataFiles } from './data-files.js';
+import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import type { GitOpsFiles } from '../../repository/clusters/gitops-files.ts';
+import { isInside } from '../../repository/files/root.ts';
+import { hasKustomization, isKustomizationFile } from '../../repository/kustomize/program.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { bootstrapFileName } from '../../repository/model/project-format.ts';
+import type { RenderedManifest } from '../../repository/model/rendering.ts';
+import type { SourceFiles } from '../../repository/files/source-files.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import { FileRoles, listChartsAround } from '../file-roles.ts';
+import type { Survey } from '../host.ts';
+import { realPathOf } from '../survey.ts';
+import type { DataFiles } from './data-files.ts';
 
 export type Entrypoint = {
   /** The real path of the entrypoint's directory. */

@@ -17,15 +17,15 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { withValueAt } from '../../repository/helm/set-values.js';
-import { parseFields } from '../../repository/files/source-files.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { withValueAt } from '../../repository/helm/set-values.ts';
+import { parseFields } from '../../repository/files/source-files.ts';
 
 /** The settings in one file that decide which directories Flux or Argo CD applies. */
 export interface Mentions {

@@ -5,31 +5,31 @@
 //
 // The known fields come from the tables in repository/model/delivery-fields.ts. A name that
 // resembles no known one is accepted, because a newer version of Flux or Argo CD may have added it.
-import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { keyPath } from '../../../apiserver/apimachinery/json/util.js';
+import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { keyPath } from '../../../apiserver/apimachinery/json/util.ts';
 import {
   isJsonObject,
   parseApiVersion,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   findPaths,
   hasPlaceholder,
   memberAt,
   setTo,
   type FieldPath,
-} from '../../../client/diagnostics/problem.js';
-import { isTypoOf } from '../../../client/diagnostics/unknown-kind.js';
-import { findMisspelled, quote } from '../../../client/diagnostics/wording.js';
+} from '../../../client/diagnostics/problem.ts';
+import { isTypoOf } from '../../../client/diagnostics/unknown-kind.ts';
+import { findMisspelled, quote } from '../../../client/diagnostics/wording.ts';
 import {
   applicationFields,
   fluxKustomizationFields,
   helmReleaseFields,
   referenceField,
-} from '../../repository/model/delivery-fields.js';
-import { listUncheckedFields, type FieldTable } from '../../repository/model/spec-fields.js';
-import type { Problem } from '../../../client/diagnostics/problem.js';
+} from '../../repository/model/delivery-fields.ts';
+import { listUncheckedFields, type FieldTable } from '../../repository/model/spec-fields.ts';
+import type { Problem } from '../../../client/diagnostics/problem.ts';
 
 const groupsByKind: ReadonlyMap<string, string> = new Map([
   ['Kustomization', 'kustomize.toolkit.fluxcd.io'],

@@ -9,41 +9,41 @@
 // from the `postBuild` of `apps`. Here, `apps` is the owner of `web`: the Flux or Argo CD object
 // that applies it. An owner with all that it applies is a delivery.
 import { join } from 'node:path';
-import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
-import { isInside } from '../../repository/files/root.js';
-import { targetOf } from '../../repository/flux/flux-references.js';
-import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { findPaths, memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import type { KnownManifests } from '../../repository/model/known-manifests.js';
-import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Diagnostic, DiagnosticRange } from '../../../client/diagnostics/diagnostic.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.ts';
+import { isInside } from '../../repository/files/root.ts';
+import { targetOf } from '../../repository/flux/flux-references.ts';
+import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.ts';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { findPaths, memberAt, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import type { KnownManifests } from '../../repository/model/known-manifests.ts';
+import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.ts';
 import {
   listDescendants,
   readText,
   type SourceField,
-} from '../../repository/files/source-files.js';
-import { withFact, type FoundDiagnostic, type WithFacts } from '../findings/facts.js';
-import { placeProblem, Placement } from '../kustomize/placement.js';
-import type { TreeDelivery } from '../kustomize/select-trees.js';
-import { toCandidate } from '../kustomize/target.js';
-import { traceField, type Trace } from '../kustomize/trace-field.js';
-import { realPathOf } from '../survey.js';
-import { findFaultySetting, findFaultyVariable, type Variable } from './delivery-causes.js';
+} from '../../repository/files/source-files.ts';
+import { withFact, type FoundDiagnostic, type WithFacts } from '../findings/facts.ts';
+import { placeProblem, Placement } from '../kustomize/placement.ts';
+import type { TreeDelivery } from '../kustomize/select-trees.ts';
+import { toCandidate } from '../kustomize/target.ts';
+import { traceField, type Trace } from '../kustomize/trace-field.ts';
+import { realPathOf } from '../survey.ts';
+import { findFaultySetting, findFaultyVariable, type Variable } from './delivery-causes.ts';
 import {
   locateInlineValue,
   locateReferencedValue,
   readReferencedValues,
-} from './delivery-values.js';
-import type { SelectedFiles } from './selected-files.js';
+} from './delivery-values.ts';
+import type { SelectedFiles } from './selected-files.ts';
 
 /**
  * The rendering that has produced an object: that of a delivery, or that of an entrypoint, which is

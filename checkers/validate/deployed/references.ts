@@ -16,31 +16,31 @@
 // For a run on a few files, `hasAffectedReferences` decides whose references to check, and
 // `findSkippedSuppliers` decides which skipped kustomizations must be built after all.
 import { posix } from 'node:path';
-import { getBool, getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { closureOf, getOrCompute, uniqueBy } from '../../../runtime/collections/collections.js';
-import { describeObject } from '../../report.js';
-import { findStrings, readText } from '../../repository/files/source-files.js';
-import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-references.js';
-import { listGeneratedArtifacts } from '../../repository/flux/flux-sources.js';
-import { findArtifactFor } from '../../repository/flux/generated-artifacts.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { referenceField } from '../../repository/model/delivery-fields.js';
-import type { Delivery } from '../../repository/model/delivery.js';
-import { hasHiddenValue } from '../../repository/model/hidden-values.js';
-import { MissingSource } from '../../repository/model/not-rendered.js';
-import type { Target } from '../../repository/model/rendering.js';
+import { getBool, getObject, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { closureOf, getOrCompute, uniqueBy } from '../../../runtime/collections/collections.ts';
+import { describeObject } from '../../report.ts';
+import { findStrings, readText } from '../../repository/files/source-files.ts';
+import { adviseOnName, generatedSuffix, targetOf } from '../../repository/flux/flux-references.ts';
+import { listGeneratedArtifacts } from '../../repository/flux/flux-sources.ts';
+import { findArtifactFor } from '../../repository/flux/generated-artifacts.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { referenceField } from '../../repository/model/delivery-fields.ts';
+import type { Delivery } from '../../repository/model/delivery.ts';
+import { hasHiddenValue } from '../../repository/model/hidden-values.ts';
+import { MissingSource } from '../../repository/model/not-rendered.ts';
+import type { Target } from '../../repository/model/rendering.ts';
 import {
   findPaths,
   hasPlaceholder,
   memberAt,
   type FieldPath,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import { correctTypo } from '../../suggest-name.js';
-import type { Fact, WithFacts } from '../findings/facts.js';
-import { isUnrendered, type Cluster } from './cluster.js';
-import type { Provenance } from './provenance.js';
+} from '../../../client/diagnostics/problem.ts';
+import { correctTypo } from '../../suggest-name.ts';
+import type { Fact, WithFacts } from '../findings/facts.ts';
+import { isUnrendered, type Cluster } from './cluster.ts';
+import type { Provenance } from './provenance.ts';
 
 interface Reference {
   /** The path of the reference in the delivery's object, such as `spec.dependsOn[0]`. */

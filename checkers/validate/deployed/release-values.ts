@@ -13,35 +13,35 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { Locator } from '../../../client/diagnostics/locator.js';
-import { explainSyntax } from '../../../client/diagnostics/syntax.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import { Locator } from '../../../client/diagnostics/locator.ts';
+import { explainSyntax } from '../../../client/diagnostics/syntax.ts';
 import {
   hasPlaceholder,
   type FieldPath,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import { quote } from '../../../client/diagnostics/wording.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { resolveValuesFile, sourcesOf } from '../../repository/argo/argo-application.js';
-import { parseFields, readText, type SourceField } from '../../repository/files/source-files.js';
-import { targetOf } from '../../repository/flux/flux-references.js';
-import { InvalidValues, readValues } from '../../repository/flux/flux-values.js';
-import type { Delivery, DeliveryContext } from '../../repository/model/delivery.js';
+} from '../../../client/diagnostics/problem.ts';
+import { quote } from '../../../client/diagnostics/wording.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { resolveValuesFile, sourcesOf } from '../../repository/argo/argo-application.ts';
+import { parseFields, readText, type SourceField } from '../../repository/files/source-files.ts';
+import { targetOf } from '../../repository/flux/flux-references.ts';
+import { InvalidValues, readValues } from '../../repository/flux/flux-values.ts';
+import type { Delivery, DeliveryContext } from '../../repository/model/delivery.ts';
 import {
   NotRendered,
   Pinned,
   RemoteSource,
   Suspended,
   type LikelyMistake,
-} from '../../repository/model/not-rendered.js';
-import { suggest } from '../../suggest-name.js';
-import type { ChartChecksDeps } from '../charts/chart-checks.js';
-import { withFact, type WithFacts } from '../findings/facts.js';
-import { readInline } from '../kustomize/edits.js';
-import { findText } from './provenance.js';
+} from '../../repository/model/not-rendered.ts';
+import { suggest } from '../../suggest-name.ts';
+import type { ChartChecksDeps } from '../charts/chart-checks.ts';
+import { withFact, type WithFacts } from '../findings/facts.ts';
+import { readInline } from '../kustomize/edits.ts';
+import { findText } from './provenance.ts';
 
 type ValuesDeps = Pick<ChartChecksDeps, 'provenance' | 'selected'>;
 

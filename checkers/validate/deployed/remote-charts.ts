@@ -3,19 +3,19 @@
 //
 // The user must ask for remote charts with --download, --download-from or --chart-cache. Without
 // those flags, the cache is not read either, so that a verdict does not depend on an earlier run.
-import { hasPlaceholder } from '../../../client/diagnostics/problem.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { ChartStore } from '../../repository/downloads/chart-store.js';
-import type { DownloadSettings } from '../../repository/downloads/download-options.js';
+import { hasPlaceholder } from '../../../client/diagnostics/problem.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { ChartStore } from '../../repository/downloads/chart-store.ts';
+import type { DownloadSettings } from '../../repository/downloads/download-options.ts';
 import {
   ChartNotPulled,
   ChartUnavailable,
   describeChart,
-} from '../../repository/helm/remote-chart.js';
-import type { ChartProvider } from '../../repository/model/chart.js';
-import { hasHiddenValue } from '../../repository/model/hidden-values.js';
-import { usesRemoteCharts, type Run } from '../prepare-run.js';
-import type { DeployedResults } from './deployed-results.js';
+} from '../../repository/helm/remote-chart.ts';
+import type { ChartProvider } from '../../repository/model/chart.ts';
+import { hasHiddenValue } from '../../repository/model/hidden-values.ts';
+import { usesRemoteCharts, type Run } from '../prepare-run.ts';
+import type { DeployedResults } from './deployed-results.ts';
 
 const pullTimeoutMs = 120_000;
 

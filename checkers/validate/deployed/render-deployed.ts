@@ -11,41 +11,41 @@
 //
 // A run on a few files, such as `validate apps/web`, skips what those files cannot affect.
 import { existsSync } from 'node:fs';
-import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
-import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.js';
-import { isIgnoredByGit } from '../../repository/files/find-files.js';
-import { renderEntrypoint } from '../../repository/flux/entry-directory.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import type { Delivery, RenderContext } from '../../repository/model/delivery.js';
-import { NotRendered, RemoteSource } from '../../repository/model/not-rendered.js';
-import type { Rendering } from '../../repository/model/rendering.js';
-import { SourceResolver } from '../../repository/model/source-resolver.js';
-import { renderOverlay } from '../../repository/overlay/render-overlay.js';
-import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
-import { ChartChecks } from '../charts/chart-checks.js';
-import { ChartFailures } from '../charts/chart-failures.js';
-import { ChartRenderer } from '../charts/chart-renderer.js';
-import type { Host } from '../host.js';
-import type { RunContext } from '../kustomize/tree-outcome.js';
-import { usesRemoteCharts, type Run } from '../prepare-run.js';
-import { realPathOf, type SurveyedRepository } from '../survey.js';
-import { ClusterCollector, listChartEntries, requireOnlyLocalWork } from './cluster-collector.js';
-import { ClusterReach } from './cluster-reach.js';
-import { isUnrendered, Unaffected, type Cluster } from './cluster.js';
-import { DeliveryChecks } from './delivery-checks.js';
-import { DeployedResults } from './deployed-results.js';
-import type { Deployed } from './deployed.js';
+import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.ts';
+import { gitOpsKindOf } from '../../repository/clusters/collect-deliveries.ts';
+import { isIgnoredByGit } from '../../repository/files/find-files.ts';
+import { renderEntrypoint } from '../../repository/flux/entry-directory.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import type { Delivery, RenderContext } from '../../repository/model/delivery.ts';
+import { NotRendered, RemoteSource } from '../../repository/model/not-rendered.ts';
+import type { Rendering } from '../../repository/model/rendering.ts';
+import { SourceResolver } from '../../repository/model/source-resolver.ts';
+import { renderOverlay } from '../../repository/overlay/render-overlay.ts';
+import { maxParallelRenderers } from '../../repository/programs/run-renderer.ts';
+import { ChartChecks } from '../charts/chart-checks.ts';
+import { ChartFailures } from '../charts/chart-failures.ts';
+import { ChartRenderer } from '../charts/chart-renderer.ts';
+import type { Host } from '../host.ts';
+import type { RunContext } from '../kustomize/tree-outcome.ts';
+import { usesRemoteCharts, type Run } from '../prepare-run.ts';
+import { realPathOf, type SurveyedRepository } from '../survey.ts';
+import { ClusterCollector, listChartEntries, requireOnlyLocalWork } from './cluster-collector.ts';
+import { ClusterReach } from './cluster-reach.ts';
+import { isUnrendered, Unaffected, type Cluster } from './cluster.ts';
+import { DeliveryChecks } from './delivery-checks.ts';
+import { DeployedResults } from './deployed-results.ts';
+import type { Deployed } from './deployed.ts';
 import {
   chooseTopmost,
   listCandidates,
   readWrittenManifests,
   type Entrypoint,
-} from './entrypoints.js';
-import { Provenance } from './provenance.js';
-import { openRemoteCharts } from './remote-charts.js';
-import { SelectedFiles } from './selected-files.js';
+} from './entrypoints.ts';
+import { Provenance } from './provenance.ts';
+import { openRemoteCharts } from './remote-charts.ts';
+import { SelectedFiles } from './selected-files.ts';
 
 interface Options extends RunContext {
   /** The files and directories to check. */

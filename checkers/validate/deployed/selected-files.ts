@@ -2,8 +2,8 @@
 // the command. `validate apps/web` selects each YAML and JSON file below `apps/web`. To save time,
 // the renderers skip each chart and each Flux or Argo CD object that no selected file affects.
 import { dirname } from 'node:path';
-import { isInside, type Repository } from '../../repository/files/root.js';
-import { displayNameOf, realPathOf, type SurveyedRepository } from '../survey.js';
+import { isInside, type Repository } from '../../repository/files/root.ts';
+import { displayNameOf, realPathOf, type SurveyedRepository } from '../survey.ts';
 
 /** The methods take real paths, in which symbolic links are resolved. */
 export class SelectedFiles {

@@ -4,12 +4,12 @@
 // That object may define any name, so a variable without a definition is not a mistake by itself.
 // Only an evident typo is reported, such as `${DOMIAN}` in a cluster whose files use `${DOMAIN}`
 // several times.
-import { isTypoOf } from '../../../client/diagnostics/unknown-kind.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { readText } from '../../repository/files/source-files.js';
-import type { VariableUse } from '../../repository/model/delivery.js';
-import { correctTypo } from '../../suggest-name.js';
-import type { Cluster } from './cluster.js';
+import { isTypoOf } from '../../../client/diagnostics/unknown-kind.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import type { VariableUse } from '../../repository/model/delivery.ts';
+import { correctTypo } from '../../suggest-name.ts';
+import type { Cluster } from './cluster.ts';
 
 /** Matches `DOMAIN` in `${DOMAIN}`. */
 const variableName = /(?<=\$\{)\w+/g;

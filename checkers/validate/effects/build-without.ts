@@ -6,16 +6,16 @@
 // `target: {kind: Pod, name: web}` becomes `target: {kind: MatchesNothing, name: matches-nothing}`.
 // Removing the edit instead could leave a list empty, which kustomize rejects.
 import { dirname, resolve } from 'node:path';
-import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { memberAt } from '../../../client/diagnostics/problem.js';
-import { BuildFailure } from '../../repository/kustomize/program.js';
-import { RepositoryReader } from '../../repository/model/reader.js';
-import { buildTree, type BuildContext, type Copy } from '../../repository/overlay/build-tree.js';
-import { isInside, leadsOut } from '../../repository/files/root.js';
-import { fieldNameOf, type SourceField } from '../../repository/files/source-files.js';
-import type { SelectedTree } from '../kustomize/select-trees.js';
-import type { Selector } from './selectors.js';
+import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { memberAt } from '../../../client/diagnostics/problem.ts';
+import { BuildFailure } from '../../repository/kustomize/program.ts';
+import { RepositoryReader } from '../../repository/model/reader.ts';
+import { buildTree, type BuildContext, type Copy } from '../../repository/overlay/build-tree.ts';
+import { isInside, leadsOut } from '../../repository/files/root.ts';
+import { fieldNameOf, type SourceField } from '../../repository/files/source-files.ts';
+import type { SelectedTree } from '../kustomize/select-trees.ts';
+import type { Selector } from './selectors.ts';
 
 /** The value that disables each type of selector. */
 const matchingNothing: Readonly<Record<Selector['type'], Json>> = {

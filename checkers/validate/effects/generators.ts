@@ -5,18 +5,18 @@
 //   kustomize makes them a part of the password.
 // - `findStaleReferences`: kustomize names a generated ConfigMap `settings-5g7h9k2m4c`, but a Pod
 //   still refers to `settings`, which does not exist.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
 import {
   findPaths,
   memberAt,
   type FieldPath,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import { quote } from '../../../client/diagnostics/wording.js';
-import { writtenNameOf } from '../../repository/kustomize/origins.js';
-import { readText } from '../../repository/files/source-files.js';
-import type { BuiltObject } from '../kustomize/built-object.js';
+} from '../../../client/diagnostics/problem.ts';
+import { quote } from '../../../client/diagnostics/wording.ts';
+import { writtenNameOf } from '../../repository/kustomize/origins.ts';
+import { readText } from '../../repository/files/source-files.ts';
+import type { BuiltObject } from '../kustomize/built-object.ts';
 
 /** Matches what a shell removes from the values `"a"` and `a # note`, but kustomize keeps. */
 const keptParts = [

@@ -3,18 +3,18 @@
 // Most mistakes in a patch show in the object that kustomize builds, and are found there. A
 // misspelled merge key does not: with `env: [{nmae: A}]`, kustomize empties the whole list, and the
 // built object is valid. So each patch is also checked against the schema of its kind.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { checkDocument } from '../../../client/diagnostics/check-file.js';
-import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
-import type { Layer } from '../../repository/kustomize/tree.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { checkDocument } from '../../../client/diagnostics/check-file.ts';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.ts';
+import type { Layer } from '../../repository/kustomize/tree.ts';
 import {
   selectFields,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import { resultOf, type Input } from '../input.js';
-import { listPatchEntries, readPatches } from '../kustomize/edits.js';
+} from '../../repository/files/source-files.ts';
+import { resultOf, type Input } from '../input.ts';
+import { listPatchEntries, readPatches } from '../kustomize/edits.ts';
 
 /** Returns those strategic merge patches of one kustomization that can be checked as objects. */
 export const listMergePatches = (layer: Layer, sources: SourceFiles): SourceField[] =>

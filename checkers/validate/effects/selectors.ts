@@ -11,32 +11,32 @@
 // with the choice `shop`. This is an estimate, because kustomize matches a selector midway through
 // the build, and only the files and the final output are known. unmatched-edits.ts therefore
 // confirms each mismatch with another build before it reports one.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   parseApiVersion,
   stringOrEmpty,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { memberAt } from '../../../client/diagnostics/problem.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { memberAt } from '../../../client/diagnostics/problem.ts';
 import {
   findUnappliedImages,
   imageNameOf,
   listImages,
   matchesName,
-} from '../../repository/kustomize/image-entries.js';
-import type { Layer, Tree } from '../../repository/kustomize/tree.js';
+} from '../../repository/kustomize/image-entries.ts';
+import type { Layer, Tree } from '../../repository/kustomize/tree.ts';
 import {
   fieldNameOf,
   membersOf,
   selectFields,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import { findSimilarName } from '../../suggest-name.js';
-import type { BuiltObject } from '../kustomize/built-object.js';
-import { listPatchEntries, readReplacements } from '../kustomize/edits.js';
-import { isSelected, listChangedKeys, toCandidate, type Candidate } from '../kustomize/target.js';
+} from '../../repository/files/source-files.ts';
+import { findSimilarName } from '../../suggest-name.ts';
+import type { BuiltObject } from '../kustomize/built-object.ts';
+import { listPatchEntries, readReplacements } from '../kustomize/edits.ts';
+import { isSelected, listChangedKeys, toCandidate, type Candidate } from '../kustomize/target.ts';
 
 /** The part of an edit that chooses what it changes. */
 export interface Selector {

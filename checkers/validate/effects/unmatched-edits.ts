@@ -14,19 +14,19 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
-import { setTo } from '../../../client/diagnostics/problem.js';
-import { append, uniqueBy } from '../../../runtime/collections/collections.js';
-import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
-import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import type { BuildContext } from '../../repository/overlay/build-tree.js';
-import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
-import { fieldNameOf } from '../../repository/files/source-files.js';
-import { correctTypo, suggest } from '../../suggest-name.js';
-import type { SelectedTree } from '../kustomize/select-trees.js';
-import type { RunContext, TreeOutcome } from '../kustomize/tree-outcome.js';
-import { buildWithout, stringifyObjects } from './build-without.js';
-import { listSelectors, listUses, type Selector, type SelectorUse } from './selectors.js';
+import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.ts';
+import { setTo } from '../../../client/diagnostics/problem.ts';
+import { append, uniqueBy } from '../../../runtime/collections/collections.ts';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.ts';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.ts';
+import type { BuildContext } from '../../repository/overlay/build-tree.ts';
+import { maxParallelRenderers } from '../../repository/programs/run-renderer.ts';
+import { fieldNameOf } from '../../repository/files/source-files.ts';
+import { correctTypo, suggest } from '../../suggest-name.ts';
+import type { SelectedTree } from '../kustomize/select-trees.ts';
+import type { RunContext, TreeOutcome } from '../kustomize/tree-outcome.ts';
+import { buildWithout, stringifyObjects } from './build-without.ts';
+import { listSelectors, listUses, type Selector, type SelectorUse } from './selectors.ts';
 
 /** How much of the repository a run covers, which decides the edits that it can judge. */
 interface Scope {

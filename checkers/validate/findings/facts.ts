@@ -2,7 +2,7 @@
 // reads them, and decides whether the finding is an error, a warning, or not reported. For example,
 // a deprecated field in a downloaded chart gets `in-pulled-chart`, and a filter drops that warning
 // because the user cannot fix it.
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
 
 export type Fact =
   /** Helm installs the object, so the size limit of `kubectl apply` does not hold for it. */

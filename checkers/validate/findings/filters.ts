@@ -4,9 +4,9 @@
 // that name turns the error into a warning, and the later filter `ignore` may still accept it.
 //
 // README.md has the same table, with an example for each row.
-import { isError } from '../../../client/diagnostics/problem.js';
-import type { Finding } from './finding.js';
-import type { RunFacts } from './run-facts.js';
+import { isError } from '../../../client/diagnostics/problem.ts';
+import type { Finding } from './finding.ts';
+import type { RunFacts } from './run-facts.ts';
 
 interface Filter {
   readonly name: string;

@@ -3,12 +3,12 @@
 //
 // `listFindings` creates the findings from the results of the checks. After the filters,
 // `listDiagnostics` turns them back into diagnostics, sorted and with each mistake only once.
-import { isError } from '../../../client/diagnostics/problem.js';
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import type { Input, Results } from '../input.js';
-import type { Diagnostic, DiagnosticCode } from '../types.js';
-import type { Fact, FoundDiagnostic } from './facts.js';
+import { isError } from '../../../client/diagnostics/problem.ts';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import type { Input, Results } from '../input.ts';
+import type { Diagnostic, DiagnosticCode } from '../types.ts';
+import type { Fact, FoundDiagnostic } from './facts.ts';
 
 export interface Finding {
   readonly diagnostic: Diagnostic;

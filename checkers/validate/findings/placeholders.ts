@@ -7,10 +7,10 @@
 import {
   parseDocument,
   type ParsedDocument,
-} from '../../../apiserver/apimachinery/document-stream.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { hasPlaceholder, type Problem } from '../../../client/diagnostics/problem.js';
-import { withFact } from './facts.js';
+} from '../../../apiserver/apimachinery/document-stream.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import { hasPlaceholder, type Problem } from '../../../client/diagnostics/problem.ts';
+import { withFact } from './facts.ts';
 
 /** Matches a default that only asks to be replaced, such as `CHANGE_ME` or `<your-domain>`. */
 export const dummyValue =

@@ -1,19 +1,19 @@
 // Answers the questions of filters.ts that depend on the options or on the run's other files. For
 // example: does --exclude match the finding's file, and does a cluster deploy that file? `RunFacts`
 // is unrelated to the type `Fact` of facts.ts, which is a tag on one finding.
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { isError } from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { listAliases } from '../../ignore-pattern.js';
-import type { BaselineRun } from '../baseline/baseline-run.js';
-import type { Inputs } from '../collect-inputs.js';
-import type { IgnoreContext, IgnorePattern } from '../ignore.js';
-import type { Results } from '../input.js';
-import type { Run } from '../prepare-run.js';
-import { realPathOf } from '../survey.js';
-import type { Diagnostic, ValidateOptions } from '../types.js';
-import { asInTemplate, type Finding } from './finding.js';
-import { isBrokenByTemplate } from './placeholders.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { isError } from '../../../client/diagnostics/problem.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { listAliases } from '../../ignore-pattern.ts';
+import type { BaselineRun } from '../baseline/baseline-run.ts';
+import type { Inputs } from '../collect-inputs.ts';
+import type { IgnoreContext, IgnorePattern } from '../ignore.ts';
+import type { Results } from '../input.ts';
+import type { Run } from '../prepare-run.ts';
+import { realPathOf } from '../survey.ts';
+import type { Diagnostic, ValidateOptions } from '../types.ts';
+import { asInTemplate, type Finding } from './finding.ts';
+import { isBrokenByTemplate } from './placeholders.ts';
 
 export class RunFacts {
   readonly options: ValidateOptions;

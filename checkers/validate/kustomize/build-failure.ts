@@ -12,12 +12,12 @@
 //
 // A wrong guess affects only the wording and the line. The build is reported as failed in any case.
 import { sep } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
-import { abbreviate } from '../../../client/diagnostics/wording.js';
-import { hideUrlSecrets } from '../../../runtime/text/sanitize.js';
-import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import type { Layer, Tree } from '../../repository/kustomize/tree.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { jsonKind } from '../../../apiserver/apimachinery/kube-object.ts';
+import { abbreviate } from '../../../client/diagnostics/wording.ts';
+import { hideUrlSecrets } from '../../../runtime/text/sanitize.ts';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.ts';
+import type { Layer, Tree } from '../../repository/kustomize/tree.ts';
 import {
   fieldAt,
   fieldNameOf,
@@ -25,8 +25,8 @@ import {
   membersOf,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import { listPatchEntries, readPatches, readReplacements } from './edits.js';
+} from '../../repository/files/source-files.ts';
+import { listPatchEntries, readPatches, readReplacements } from './edits.ts';
 
 const maxReasonLength = 300;
 

@@ -1,12 +1,12 @@
 // Defines `BuiltObject`: an object that kustomize has output, with the place where the user has
 // written it. For example, the output may have the Deployment `prod-web`, which is written as `web`
 // in base/deployment.yaml. The checks look at the output, and report in the user's files.
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import type { RenderedManifest } from '../../repository/model/rendering.js';
-import { toDocument, type SourceField } from '../../repository/files/source-files.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import type { RenderedManifest } from '../../repository/model/rendering.ts';
+import { toDocument, type SourceField } from '../../repository/files/source-files.ts';
 
 export interface BuiltObject {
   /** The built object as YAML text, which the schema check reads. */

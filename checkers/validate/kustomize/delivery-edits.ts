@@ -11,27 +11,27 @@
 // (`createCompletingDeliveryFinder`). A patch that may apply counts as applied, to avoid false
 // errors.
 import { join, resolve } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { FileOptions } from '../../../client/diagnostics/check-file.js';
-import { closureOf, getOrCompute } from '../../../runtime/collections/collections.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import { namespacedReferences } from '../../repository/kustomize/fields.js';
-import { hasKustomization } from '../../repository/kustomize/program.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FileOptions } from '../../../client/diagnostics/check-file.ts';
+import { closureOf, getOrCompute } from '../../../runtime/collections/collections.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import { namespacedReferences } from '../../repository/kustomize/fields.ts';
+import { hasKustomization } from '../../repository/kustomize/program.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
 import {
   selectFields,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import type { ClusterCoverage } from '../deployed/cluster-coverage.js';
-import type { Survey } from '../host.js';
-import type { ObjectName } from '../input.js';
-import { realPathOf } from '../survey.js';
+} from '../../repository/files/source-files.ts';
+import type { ClusterCoverage } from '../deployed/cluster-coverage.ts';
+import type { Survey } from '../host.ts';
+import type { ObjectName } from '../input.ts';
+import { realPathOf } from '../survey.ts';
 import {
   findSettings,
   hasTemplatedEdits,
@@ -40,11 +40,11 @@ import {
   listPaths,
   namespaceOf,
   namespaceSettings,
-} from './delivery-settings.js';
-import { hasOpaquePlugin, listEdits, listPatchEdits, setsSelectors, type Edit } from './edits.js';
-import { OwnerFinder } from './owner-finder.js';
-import { mayBeSelected, toCandidate, withVariablesAsWildcards, type Candidate } from './target.js';
-import { mayOverride } from './trace-field.js';
+} from './delivery-settings.ts';
+import { hasOpaquePlugin, listEdits, listPatchEdits, setsSelectors, type Edit } from './edits.ts';
+import { OwnerFinder } from './owner-finder.ts';
+import { mayBeSelected, toCandidate, withVariablesAsWildcards, type Candidate } from './target.ts';
+import { mayOverride } from './trace-field.ts';
 
 export interface DeliveryEdits {
   readonly edits: readonly Edit[];

@@ -5,9 +5,9 @@
 // below `spec.source.kustomize` in an Application, and below `spec.template.spec.source.kustomize`
 // in an ApplicationSet. So a setting is searched by its name, at every depth of the object. The
 // same search works on a patch that changes a delivery.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
-import { membersOf, selectFields, type SourceField } from '../../repository/files/source-files.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.ts';
+import { membersOf, selectFields, type SourceField } from '../../repository/files/source-files.ts';
 
 /**
  * Matches `patches:` or `"components":`. Only these two settings let a delivery add any field to an

@@ -9,12 +9,12 @@
 //
 // Nothing here applies an edit. Only kustomize does. When a built object has a wrong field,
 // trace-field.ts asks each edit whether it matches that field, to find the line to report.
-import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { isSamePath, memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import type { Layer, Tree } from '../../repository/kustomize/tree.js';
+import { parseDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.ts';
+import { isSamePath, memberAt, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import type { Layer, Tree } from '../../repository/kustomize/tree.ts';
 import {
   fieldAt,
   fieldNameOf,
@@ -24,9 +24,9 @@ import {
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import { isSelected, type Candidate } from './target.js';
-import { escapeRegExp } from '../../../runtime/text/escape-regexp.js';
+} from '../../repository/files/source-files.ts';
+import { isSelected, type Candidate } from './target.ts';
+import { escapeRegExp } from '../../../runtime/text/escape-regexp.ts';
 
 /** One field of one object, against which an edit is matched. */
 export interface EditedField extends Candidate {

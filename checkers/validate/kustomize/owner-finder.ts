@@ -5,15 +5,15 @@
 // delivery-edits.ts reads the owners' patches, which may add the fields that a manifest lacks. A
 // missed owner would cause a false error, so an object counts as an owner if that is uncertain.
 import { join, posix } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import { variable } from '../../repository/clusters/gitops-files.js';
-import { isInside } from '../../repository/files/root.js';
-import type { SourceField, SourceFiles } from '../../repository/files/source-files.js';
-import { Checkout, hasNamedSegment } from '../../repository/model/checkout.js';
-import type { Survey } from '../host.js';
-import { findSettings, hasTemplatedEdits, listPaths } from './delivery-settings.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { stringOrEmpty } from '../../../apiserver/apimachinery/kube-object.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import { variable } from '../../repository/clusters/gitops-files.ts';
+import { isInside } from '../../repository/files/root.ts';
+import type { SourceField, SourceFiles } from '../../repository/files/source-files.ts';
+import { Checkout, hasNamedSegment } from '../../repository/model/checkout.ts';
+import type { Survey } from '../host.ts';
+import { findSettings, hasTemplatedEdits, listPaths } from './delivery-settings.ts';
 
 /** The path whose owners are searched. */
 interface SearchedPath {

@@ -6,42 +6,42 @@
 //   `atBuiltField` reports that in the last patch that sets it, or else in the Deployment's file.
 // - Without a build, as for an unsaved file in an editor, might an edit cure a problem? If the base
 //   has `replicas: two` but a patch replaces the value, `mayBeOverridden` is true.
-import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { FieldPath } from '../../../apiserver/apimachinery/yaml/source-map.js';
-import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.js';
-import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
-import { Locator } from '../../../client/diagnostics/locator.js';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString, isEmpty } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { stringOrEmpty, type JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import type { FieldPath } from '../../../apiserver/apimachinery/yaml/source-map.ts';
+import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.ts';
+import { withLineBreaksOf } from '../../../client/diagnostics/fixes.ts';
+import { Locator } from '../../../client/diagnostics/locator.ts';
 import {
   hasPlaceholder,
   memberAt,
   needsQuotes,
   type Problem,
-} from '../../../client/diagnostics/problem.js';
-import { getOrCompute } from '../../../runtime/collections/collections.js';
-import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import type { Layer, Tree } from '../../repository/kustomize/tree.js';
+} from '../../../client/diagnostics/problem.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.ts';
+import type { Layer, Tree } from '../../repository/kustomize/tree.ts';
 import {
   readText,
   selectFields,
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import { withFact } from '../findings/facts.js';
-import { mayBeFilledIn } from '../findings/placeholders.js';
-import type { ObjectName } from '../input.js';
-import { realPathOf } from '../survey.js';
-import type { BuiltObject } from './built-object.js';
-import { listDeliveredNames, type DeliveryEdits } from './delivery-edits.js';
-import { hasOpaquePlugin, listEdits, setsSelectors, type Edit, type ScopedEdit } from './edits.js';
-import type { SelectedTree, TreeDelivery } from './select-trees.js';
-import { listChangedKeys, mayBeSelected, toCandidate } from './target.js';
-import { mayOverride, traceField, type Trace } from './trace-field.js';
-import { ambiguousScalar } from './tree-outcome.js';
+} from '../../repository/files/source-files.ts';
+import { withFact } from '../findings/facts.ts';
+import { mayBeFilledIn } from '../findings/placeholders.ts';
+import type { ObjectName } from '../input.ts';
+import { realPathOf } from '../survey.ts';
+import type { BuiltObject } from './built-object.ts';
+import { listDeliveredNames, type DeliveryEdits } from './delivery-edits.ts';
+import { hasOpaquePlugin, listEdits, setsSelectors, type Edit, type ScopedEdit } from './edits.ts';
+import type { SelectedTree, TreeDelivery } from './select-trees.ts';
+import { listChangedKeys, mayBeSelected, toCandidate } from './target.ts';
+import { mayOverride, traceField, type Trace } from './trace-field.ts';
+import { ambiguousScalar } from './tree-outcome.ts';
 
 /** The cached edits of a tree, with the answers that were computed from them. */
 interface TreeEdits {

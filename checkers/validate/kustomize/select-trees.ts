@@ -8,26 +8,26 @@
 // classifies those files, so that an unused patch is not checked as a complete object.
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { describeFailure } from '../../../client/describe-failure.js';
-import type { FileOptions } from '../../../client/diagnostics/check-file.js';
-import type { Problem } from '../../../client/diagnostics/problem.js';
-import { isInside } from '../../repository/files/root.js';
-import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
-import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { readText, type SourceField } from '../../repository/files/source-files.js';
-import type { ClusterCoverage } from '../deployed/cluster-coverage.js';
-import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { describeFailure } from '../../../client/describe-failure.ts';
+import type { FileOptions } from '../../../client/diagnostics/check-file.ts';
+import type { Problem } from '../../../client/diagnostics/problem.ts';
+import { isInside } from '../../repository/files/root.ts';
+import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.ts';
+import { isKustomizationFile, requireKustomization } from '../../repository/kustomize/program.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { readText, type SourceField } from '../../repository/files/source-files.ts';
+import type { ClusterCoverage } from '../deployed/cluster-coverage.ts';
+import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.ts';
 import {
   createCompletingDeliveryFinder,
   findDeliveryEdits,
   findDeliveryWithComponents,
   type DeliveryEdits,
   type CompletingDeliveryFinder,
-} from './delivery-edits.js';
-import type { Trace } from './trace-field.js';
+} from './delivery-edits.ts';
+import type { Trace } from './trace-field.ts';
 
 /**
  * A tree to check, with what is known about its deliveries: the Flux and Argo CD objects that apply

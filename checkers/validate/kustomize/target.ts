@@ -8,24 +8,24 @@ import {
   getObject,
   getString,
   getStringMap,
-} from '../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   parseApiVersion,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
-import { goPattern } from '../../../apiserver/schema/regex/re2.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { variable } from '../../repository/clusters/gitops-files.js';
-import { writtenNameOf } from '../../repository/kustomize/origins.js';
-import type { Layer, Tree } from '../../repository/kustomize/tree.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { goPattern } from '../../../apiserver/schema/regex/re2.ts';
+import { fallBackOnError } from '../../fall-back-on-error.ts';
+import { variable } from '../../repository/clusters/gitops-files.ts';
+import { writtenNameOf } from '../../repository/kustomize/origins.ts';
+import type { Layer, Tree } from '../../repository/kustomize/tree.ts';
 import {
   selectFields,
   selectString,
   type SourceField,
-} from '../../repository/files/source-files.js';
+} from '../../repository/files/source-files.ts';
 
 /** An object that a target may match. */
 export interface Candidate {

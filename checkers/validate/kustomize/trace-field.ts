@@ -10,11 +10,11 @@
 //
 // The last source that sets the built value, 5, is blamed: prod/image.yaml. A missing field has
 // other rules, which are in `findCauseOfAbsence`.
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { fieldAt, type SourceField } from '../../repository/files/source-files.js';
-import type { Edit, EditedField } from './edits.js';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { memberAt, type FieldPath } from '../../../client/diagnostics/problem.ts';
+import { fieldAt, type SourceField } from '../../repository/files/source-files.ts';
+import type { Edit, EditedField } from './edits.ts';
 
 /** How much of a field's path one source contains. */
 export interface Trace {

@@ -13,30 +13,30 @@
 // A "completing delivery" is a Flux or Argo CD object that was not rendered, and whose patches may
 // add the fields that an object lacks.
 import { dirname, sep } from 'node:path';
-import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   checkDocument,
   checkText,
   type FileOptions,
-} from '../../../client/diagnostics/check-file.js';
-import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import type { FileResult } from '../../../client/diagnostics/file-result.js';
-import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
-import type { Completeness } from '../../../client/diagnostics/root-causes.js';
-import { append } from '../../../runtime/collections/collections.js';
-import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import { listEnvFiles, type Layer, type TreeRole } from '../../repository/kustomize/tree.js';
-import { selectString } from '../../repository/files/source-files.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import { checkEnvFile, findStaleReferences } from '../effects/generators.js';
-import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.js';
-import { withPlaceholderFact } from '../findings/placeholders.js';
+} from '../../../client/diagnostics/check-file.ts';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.ts';
+import type { FileResult } from '../../../client/diagnostics/file-result.ts';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.ts';
+import type { Completeness } from '../../../client/diagnostics/root-causes.ts';
+import { append } from '../../../runtime/collections/collections.ts';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.ts';
+import { listEnvFiles, type Layer, type TreeRole } from '../../repository/kustomize/tree.ts';
+import { selectString } from '../../repository/files/source-files.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import { checkEnvFile, findStaleReferences } from '../effects/generators.ts';
+import { listMergePatches, patchFieldsInput } from '../effects/patch-fields.ts';
+import { withPlaceholderFact } from '../findings/placeholders.ts';
 import {
   fileInput,
   findingInput,
@@ -44,15 +44,15 @@ import {
   skippedInput,
   unrenderedDeliveryReason,
   type Input,
-} from '../input.js';
-import type { MissingRenderer } from '../missing-programs.js';
-import { displayNameOf } from '../survey.js';
-import { writtenNameOf, type BuiltObject } from './built-object.js';
-import { placeProblem, Placement } from './placement.js';
-import { applyingOf, listTops, type SelectedTree } from './select-trees.js';
-import { toCandidate } from './target.js';
-import { addsNoFields, type TreeOutcome } from './tree-outcome.js';
-import { listBuildProblems, listRestrictions } from './tree-problems.js';
+} from '../input.ts';
+import type { MissingRenderer } from '../missing-programs.ts';
+import { displayNameOf } from '../survey.ts';
+import { writtenNameOf, type BuiltObject } from './built-object.ts';
+import { placeProblem, Placement } from './placement.ts';
+import { applyingOf, listTops, type SelectedTree } from './select-trees.ts';
+import { toCandidate } from './target.ts';
+import { addsNoFields, type TreeOutcome } from './tree-outcome.ts';
+import { listBuildProblems, listRestrictions } from './tree-problems.ts';
 
 interface CheckedTree extends SelectedTree {
   /** The tree's built objects, or the reason why it has none. */

@@ -7,26 +7,26 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
-import { DocumentTooLargeError } from '../../../apiserver/apimachinery/yaml/syntax-error.js';
-import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.js';
-import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
-import { namespacedReferences } from '../../repository/kustomize/fields.js';
-import { BuildFailure, MissingProgram } from '../../repository/kustomize/program.js';
-import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
-import { buildTree, type BuildContext } from '../../repository/overlay/build-tree.js';
-import { maxParallelRenderers } from '../../repository/programs/run-renderer.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.ts';
+import { DocumentTooLargeError } from '../../../apiserver/apimachinery/yaml/syntax-error.ts';
+import { listClusterScopedKinds } from '../../../apiserver/kinds/built-in-resources.ts';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.ts';
+import { namespacedReferences } from '../../repository/kustomize/fields.ts';
+import { BuildFailure, MissingProgram } from '../../repository/kustomize/program.ts';
+import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.ts';
+import { buildTree, type BuildContext } from '../../repository/overlay/build-tree.ts';
+import { maxParallelRenderers } from '../../repository/programs/run-renderer.ts';
 import {
   selectFields,
   selectString,
   type SourceField,
   type SourceFiles,
-} from '../../repository/files/source-files.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import { findNonStringKeys } from './build-failure.js';
-import { toBuiltObject, type BuiltObject } from './built-object.js';
-import type { SelectedTree } from './select-trees.js';
+} from '../../repository/files/source-files.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import { findNonStringKeys } from './build-failure.ts';
+import { toBuiltObject, type BuiltObject } from './built-object.ts';
+import type { SelectedTree } from './select-trees.ts';
 
 export type TreeOutcome =
   | { readonly type: 'built'; readonly objects: readonly BuiltObject[] }

@@ -1,13 +1,13 @@
 // Lists the problems of the kustomization files themselves, such as a missing file, a failed build
 // or a remote base. Each is reported at an entry such as `resources[2]`.
-import { quote } from '../../../client/diagnostics/wording.js';
-import type { KustomizeProblem } from '../../repository/kustomize/kustomization.js';
-import { noProgramReason } from '../../repository/kustomize/program.js';
-import type { BuildBlocker } from '../../repository/kustomize/tree.js';
-import { portableNameOf } from '../../repository/files/working-directory.js';
-import { explainBuildFailure, isEmptyTop, lacksObjectAtTop } from './build-failure.js';
-import type { SelectedTree } from './select-trees.js';
-import { findOversizedResource, type TreeOutcome } from './tree-outcome.js';
+import { quote } from '../../../client/diagnostics/wording.ts';
+import type { KustomizeProblem } from '../../repository/kustomize/kustomization.ts';
+import { noProgramReason } from '../../repository/kustomize/program.ts';
+import type { BuildBlocker } from '../../repository/kustomize/tree.ts';
+import { portableNameOf } from '../../repository/files/working-directory.ts';
+import { explainBuildFailure, isEmptyTop, lacksObjectAtTop } from './build-failure.ts';
+import type { SelectedTree } from './select-trees.ts';
+import { findOversizedResource, type TreeOutcome } from './tree-outcome.ts';
 
 /** Returns the reasons why a tree was not built, or why its build has failed. */
 export function listBuildProblems(

@@ -3,9 +3,9 @@
 // The first `get` of a URL starts the download and rejects at once, so the check goes on without that
 // schema. When the download ends, `onResult` makes the editor check the open files again. This time,
 // `get` returns the result. Canceling a check does not abort its downloads.
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
-import { download } from '../../../runtime/net/download.js';
-import { DownloadPendingError, isOutage } from '../download-cache.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
+import { download } from '../../../runtime/net/download.ts';
+import { DownloadPendingError, isOutage } from '../download-cache.ts';
 
 /** A result that is older than this is downloaded again at the next `get` of its URL. */
 const maxResultAgeMs = 60_000;

@@ -3,9 +3,9 @@
 // to files that a search for manifests would find, and to files that a chart or a kustomization reads.
 import { basename, dirname, resolve } from 'node:path';
 import { LRUCache } from 'lru-cache';
-import { readGitignores } from '../../repository/files/find-files.js';
-import { withParents } from '../../repository/files/root.js';
-import type { Survey } from '../host.js';
+import { readGitignores } from '../../repository/files/find-files.ts';
+import { withParents } from '../../repository/files/root.ts';
+import type { Survey } from '../host.ts';
 
 /** `existence` means that a file was created or deleted. */
 export type DiskChange = 'content' | 'existence';

@@ -2,9 +2,9 @@
 // Paths become relative to the check's working directory, also inside messages, so that they read as
 // on the command line: `base/web.yaml` instead of `/home/me/shop/base/web.yaml`.
 import { isAbsolute, sep } from 'node:path';
-import { portablePath } from '../../repository/files/root.js';
-import { portableNameOf, workingDirectory } from '../../repository/files/working-directory.js';
-import type { Diagnostic, ValidateReport } from '../types.js';
+import { portablePath } from '../../repository/files/root.ts';
+import { portableNameOf, workingDirectory } from '../../repository/files/working-directory.ts';
+import type { Diagnostic, ValidateReport } from '../types.ts';
 
 export interface EditorDiagnostic extends Diagnostic {
   /** Whether the baseline accepts the finding, which the editor then shows only as a hint. */

@@ -2,15 +2,15 @@
 // verdict as in a run on its whole folder. They come from the CRDs in that folder, and from the
 // settings `crds` and `schemaLocation`. Each schema is loaded into the run's catalog when a check
 // first needs it. workspace.ts replaces the catalog and the `FolderSchemas` when the disk changes.
-import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
-import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
-import type { Download } from '../download-cache.js';
-import { FolderCrds } from '../folder-crds.js';
-import type { Host } from '../host.js';
-import { qualifiedKindOf } from '../input.js';
-import type { LoadProblems } from '../load-schemas.js';
-import type { Run } from '../prepare-run.js';
-import { loadNamedSchemas, type LoadResult } from '../run.js';
+import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { KindName } from '../../../client/diagnostics/kind-catalog.ts';
+import type { Download } from '../download-cache.ts';
+import { FolderCrds } from '../folder-crds.ts';
+import type { Host } from '../host.ts';
+import { qualifiedKindOf } from '../input.ts';
+import type { LoadProblems } from '../load-schemas.ts';
+import type { Run } from '../prepare-run.ts';
+import { loadNamedSchemas, type LoadResult } from '../run.ts';
 
 /** Captures `a.io` from `apiVersion: a.io/v1`. A false match only loads a CRD needlessly. */
 const usedGroup = /\bapiVersion["']?\s*:\s*["']?([\w.-]+)\//g;

@@ -2,15 +2,15 @@
 // "the chart is not rendered while this file is unsaved". The command prints such gaps under "Not
 // checked". An editor needs them too, because a file without diagnostics looks correct.
 import { dirname, resolve } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { resolveKind } from '../../../client/diagnostics/resolve-kind.js';
-import { isInside } from '../../repository/files/root.js';
-import type { SourceFiles } from '../../repository/files/source-files.js';
-import type { Inputs } from '../collect-inputs.js';
-import type { FileRole } from '../file-roles.js';
-import type { ValidateReport, UncheckedFile } from '../types.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { resolveKind } from '../../../client/diagnostics/resolve-kind.ts';
+import { isInside } from '../../repository/files/root.ts';
+import type { SourceFiles } from '../../repository/files/source-files.ts';
+import type { Inputs } from '../collect-inputs.ts';
+import type { FileRole } from '../file-roles.ts';
+import type { ValidateReport, UncheckedFile } from '../types.ts';
 
 interface CheckedFile {
   /** The real path. */

@@ -13,36 +13,36 @@
 // - Its "working directory" (`#workingDirectoryOf`) is where the reported paths start.
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { DocumentCache } from '../../../client/diagnostics/document-cache.js';
-import type { KindName } from '../../../client/diagnostics/kind-catalog.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { isKustomizationFile } from '../../repository/kustomize/program.js';
-import type { Tree } from '../../repository/kustomize/tree.js';
-import { BuildCache } from '../../repository/model/render-cache.js';
-import { findRepositoryRoot, isInside } from '../../repository/files/root.js';
-import { SettingsError } from '../../repository/files/settings-file.js';
-import { readText, SourceFiles } from '../../repository/files/source-files.js';
-import { runInDirectory } from '../../repository/files/working-directory.js';
+import { DocumentCache } from '../../../client/diagnostics/document-cache.ts';
+import type { KindName } from '../../../client/diagnostics/kind-catalog.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { isKustomizationFile } from '../../repository/kustomize/program.ts';
+import type { Tree } from '../../repository/kustomize/tree.ts';
+import { BuildCache } from '../../repository/model/render-cache.ts';
+import { findRepositoryRoot, isInside } from '../../repository/files/root.ts';
+import { SettingsError } from '../../repository/files/settings-file.ts';
+import { readText, SourceFiles } from '../../repository/files/source-files.ts';
+import { runInDirectory } from '../../repository/files/working-directory.ts';
 import {
   findNearestBaseline,
   locateBaseline,
   readBaseline,
   type Baseline,
-} from '../baseline/baseline-file.js';
-import type { FileChecker } from '../baseline/evidence.js';
-import { mentionsCrd } from '../folder-crds.js';
-import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.js';
-import { createDiskHost, type Host } from '../host.js';
-import type { TreeOutcome } from '../kustomize/tree-outcome.js';
-import { prepareRun, type Run } from '../prepare-run.js';
-import { reportOn, type LoadResult } from '../run.js';
-import { applySettingsOf, findNearestFile } from '../settings.js';
-import type { Diagnostic, ValidateReport } from '../types.js';
-import { BackgroundDownloads } from './background-downloads.js';
-import { findSources, PathSet, SearchFilter, type DiskChange } from './changes.js';
-import { toFileReport, type FileReport } from './file-report.js';
-import { FolderSchemas } from './folder-schemas.js';
-import { listSkippedChecks } from './skipped-checks.js';
+} from '../baseline/baseline-file.ts';
+import type { FileChecker } from '../baseline/evidence.ts';
+import { mentionsCrd } from '../folder-crds.ts';
+import { collectInputs, type InputOptions, type Inputs } from '../collect-inputs.ts';
+import { createDiskHost, type Host } from '../host.ts';
+import type { TreeOutcome } from '../kustomize/tree-outcome.ts';
+import { prepareRun, type Run } from '../prepare-run.ts';
+import { reportOn, type LoadResult } from '../run.ts';
+import { applySettingsOf, findNearestFile } from '../settings.ts';
+import type { Diagnostic, ValidateReport } from '../types.ts';
+import { BackgroundDownloads } from './background-downloads.ts';
+import { findSources, PathSet, SearchFilter, type DiskChange } from './changes.ts';
+import { toFileReport, type FileReport } from './file-report.ts';
+import { FolderSchemas } from './folder-schemas.ts';
+import { listSkippedChecks } from './skipped-checks.ts';
 
 export interface WorkspaceOptions {
   /** Whether git, kubectl, kustomize and Helm may run. */

@@ -1,6 +1,6 @@
 // Builds the definitions of the most common kinds of flag.
-import type { Flag } from '../../../runtime/options/flag-parser.js';
-import { boolean, nonEmpty } from './value-parsers.js';
+import type { Flag } from '../../../runtime/options/flag-parser.ts';
+import { boolean, nonEmpty } from './value-parsers.ts';
 
 /** Defines a flag that takes no value and is off by default. */
 export const switchFlag = (help: string): Flag<boolean> => ({

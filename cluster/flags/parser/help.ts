@@ -1,6 +1,6 @@
 // Formats a flag table for --help, grouped and wrapped to the terminal width.
-import type { Flag, FlagTable } from '../../../runtime/options/flag-parser.js';
-import { flagGroups, type FlagGroup } from './help-groups.js';
+import type { Flag, FlagTable } from '../../../runtime/options/flag-parser.ts';
+import { flagGroups, type FlagGroup } from './help-groups.ts';
 
 /** The help of a flag that is wider than this starts on the next line. */
 const helpColumn = 34;

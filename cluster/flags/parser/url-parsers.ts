@@ -1,8 +1,8 @@
 // Parses URL flags as strictly as etcd: only a scheme, host and port are allowed. Results are
 // canonical and sorted, so that member IDs do not depend on the order of the URLs.
 import { isIP } from 'node:net';
-import { append } from '../../../runtime/collections/collections.js';
-import { list } from './value-parsers.js';
+import { append } from '../../../runtime/collections/collections.ts';
+import { list } from './value-parsers.ts';
 
 export interface NamedPeer {
   readonly name: string;

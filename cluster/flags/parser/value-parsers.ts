@@ -1,7 +1,7 @@
 // Parsers for flag values. Each one throws an Error that describes why its input is invalid.
 import { isIP } from 'node:net';
-import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
-import { pluginOrder } from '../admission-plugin-order.js';
+import { parseGoDuration } from '../../../apiserver/apimachinery/duration.ts';
+import { pluginOrder } from '../admission-plugin-order.ts';
 
 export function nonEmpty(value: string): string {
   if (value === '') throw new Error('must not be empty');

@@ -1,14 +1,14 @@
 // Reads --admission-control-config-file. As in kube-apiserver, it is an AdmissionConfiguration in
 // which each plugin has an inline configuration or the path of another file.
 import { dirname, resolve } from 'node:path';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { UsageError } from '../../flags/config.js';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { checkFields, struct, stringFields } from '../../../apiserver/apimachinery/config-file.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { readSettingsText } from '../../../apiserver/apimachinery/settings-text.js';
-import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
-import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { UsageError } from '../../flags/config.ts';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { checkFields, struct, stringFields } from '../../../apiserver/apimachinery/config-file.ts';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { readSettingsText } from '../../../apiserver/apimachinery/settings-text.ts';
+import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.ts';
+import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.ts';
 
 const versions = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
 

@@ -1,19 +1,19 @@
 // Selects and orders admission plugins according to --enable-admission-plugins and
 // --disable-admission-plugins. Plugins that are off by default are loaded on demand.
-import type { AdmissionPlugin } from '../../../apiserver/admission/chain.js';
+import type { AdmissionPlugin } from '../../../apiserver/admission/chain.ts';
 import type {
   optionalPlugins,
   OptionalPluginDeps,
-} from '../../../apiserver/admission/plugins/optional/optional-plugins.js';
-import { parsePodSecurityConfiguration } from '../../../apiserver/admission/plugins/pod-security/settings.js';
-import { parseLimitedResources } from '../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
-import type { PluginOptions } from '../../../apiserver/admission/plugins/default-plugins.js';
-import type { Config } from '../../flags/config.js';
-import { pluginOrder } from '../../flags/admission-plugin-order.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ReloadDeps } from '../file-watcher.js';
-import { readPluginConfigurations, invalidPluginConfiguration } from './config-file.js';
-import { readAdmissionWebhookConfig, type AdmissionWebhookConfig } from './webhook-credentials.js';
+} from '../../../apiserver/admission/plugins/optional/optional-plugins.ts';
+import { parsePodSecurityConfiguration } from '../../../apiserver/admission/plugins/pod-security/settings.ts';
+import { parseLimitedResources } from '../../../apiserver/admission/plugins/resource-quota/limited-resources.ts';
+import type { PluginOptions } from '../../../apiserver/admission/plugins/default-plugins.ts';
+import type { Config } from '../../flags/config.ts';
+import { pluginOrder } from '../../flags/admission-plugin-order.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ReloadDeps } from '../file-watcher.ts';
+import { readPluginConfigurations, invalidPluginConfiguration } from './config-file.ts';
+import { readAdmissionWebhookConfig, type AdmissionWebhookConfig } from './webhook-credentials.ts';
 
 export interface AdmissionSetup {
   /** The contents of --admission-control-config-file, by plugin name. */
@@ -34,7 +34,7 @@ export async function loadAdmissionSetup(
   const { optionalPlugins: optional } =
     enabled.length === 0
       ? {}
-      : await import('../../../apiserver/admission/plugins/optional/optional-plugins.js');
+      : await import('../../../apiserver/admission/plugins/optional/optional-plugins.ts');
   const webhookConfig =
     configurations.size === 0 ? {} : await readAdmissionWebhookConfig(configurations, deps);
   return { configurations, optional, webhookConfig };

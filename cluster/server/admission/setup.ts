@@ -1,55 +1,55 @@
 // Builds the admission chain. Webhook configurations and policies are read from the watch caches.
 import { randomUUID } from 'node:crypto';
-import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
-import { withImpersonatorCheck } from '../../../apiserver/auth/authorization/impersonation.js';
-import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import { AdmissionChain, type AdmissionPlugin } from '../../../apiserver/admission/chain.js';
-import { aggregationHint } from '../../../apiserver/admission/plugins/aggregation-hint.js';
-import { podCertificateSigning } from '../../../apiserver/admission/plugins/certificate-signers.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { csrImpersonationCheck } from '../../../apiserver/admission/plugins/csr-impersonation-check.js';
-import { equivalentResourceMapper } from '../../../apiserver/admission/conversion.js';
-import { findEmptyMetadata } from '../../../apiserver/admission/empty-metadata.js';
-import { resourceClaimStatusAuthorization } from '../../../apiserver/admission/plugins/resource-claim-status-authorization.js';
-import { draAdminAccess } from '../../../apiserver/admission/plugins/dra-admin-access.js';
+import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.ts';
+import { withImpersonatorCheck } from '../../../apiserver/auth/authorization/impersonation.ts';
+import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.ts';
+import { AdmissionChain, type AdmissionPlugin } from '../../../apiserver/admission/chain.ts';
+import { aggregationHint } from '../../../apiserver/admission/plugins/aggregation-hint.ts';
+import { podCertificateSigning } from '../../../apiserver/admission/plugins/certificate-signers.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { csrImpersonationCheck } from '../../../apiserver/admission/plugins/csr-impersonation-check.ts';
+import { equivalentResourceMapper } from '../../../apiserver/admission/conversion.ts';
+import { findEmptyMetadata } from '../../../apiserver/admission/empty-metadata.ts';
+import { resourceClaimStatusAuthorization } from '../../../apiserver/admission/plugins/resource-claim-status-authorization.ts';
+import { draAdminAccess } from '../../../apiserver/admission/plugins/dra-admin-access.ts';
 import {
   createEntryLister,
   createEntryGetter,
   createNamespaceIterator,
   type EntryGetter,
-} from '../../../apiserver/admission/listers.js';
-import { policyParamAuthorization } from '../../../apiserver/admission/plugins/policy-param-authorization.js';
-import { defaultPlugins } from '../../../apiserver/admission/plugins/default-plugins.js';
+} from '../../../apiserver/admission/listers.ts';
+import { policyParamAuthorization } from '../../../apiserver/admission/plugins/policy-param-authorization.ts';
+import { defaultPlugins } from '../../../apiserver/admission/plugins/default-plugins.ts';
 import {
   readBinding,
   readMutatingPolicy,
   readValidatingPolicy,
-} from '../../../apiserver/admission/policies/policy.js';
-import { ConfigurationCache } from '../../../apiserver/admission/configuration-cache.js';
-import { rbacEscalationCheck } from '../../../apiserver/admission/plugins/rbac-escalation.js';
-import { readWebhooks } from '../../../apiserver/admission/webhooks/configurations.js';
-import type { WebhookPluginDeps } from '../../../apiserver/admission/webhooks/dispatcher.js';
-import type { Config } from '../../flags/config.js';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+} from '../../../apiserver/admission/policies/policy.ts';
+import { ConfigurationCache } from '../../../apiserver/admission/configuration-cache.ts';
+import { rbacEscalationCheck } from '../../../apiserver/admission/plugins/rbac-escalation.ts';
+import { readWebhooks } from '../../../apiserver/admission/webhooks/configurations.ts';
+import type { WebhookPluginDeps } from '../../../apiserver/admission/webhooks/dispatcher.ts';
+import type { Config } from '../../flags/config.ts';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
 import type {
   GroupVersionKind,
   Json,
   JsonObject,
   KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { Incremental } from '../../../apiserver/apimachinery/incremental.js';
-import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
-import { typeOf } from '../../../apiserver/schema/compile-type.js';
-import type { TypeRegistry } from '../../../apiserver/schema/type-registry.js';
-import { readObject } from '../../../apiserver/schema/read-object.js';
-import type { Validator } from '../../../apiserver/schema/validator.js';
-import { selectPlugins, readPluginSettings } from './enabled-plugins.js';
-import type { WebhookClients } from '../webhook-client-setup.js';
-import { isControllerEnabled } from '../enabled-controllers.js';
-import type { ServerContext } from '../server-context.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import type { Incremental } from '../../../apiserver/apimachinery/incremental.ts';
+import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
+import { typeOf } from '../../../apiserver/schema/compile-type.ts';
+import type { TypeRegistry } from '../../../apiserver/schema/type-registry.ts';
+import { readObject } from '../../../apiserver/schema/read-object.ts';
+import type { Validator } from '../../../apiserver/schema/validator.ts';
+import { selectPlugins, readPluginSettings } from './enabled-plugins.ts';
+import type { WebhookClients } from '../webhook-client-setup.ts';
+import { isControllerEnabled } from '../enabled-controllers.ts';
+import type { ServerContext } from '../server-context.ts';
 
 export interface AdmissionSetupDeps {
   readonly resources: ResourceRegistry;

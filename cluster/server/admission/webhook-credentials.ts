@@ -1,22 +1,22 @@
 // Watches the kubeconfigs that the admission configuration file references: the ImagePolicyWebhook
 // endpoint, and the credentials to present to admission webhooks.
 import { isAbsolute } from 'node:path';
-import { checkConfigurationKind } from '../../../apiserver/admission/plugins/optional/configuration.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { checkConfigurationKind } from '../../../apiserver/admission/plugins/optional/configuration.ts';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   invalid,
   formatFieldErrors,
-} from '../../../apiserver/apimachinery/validation/field-error.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+} from '../../../apiserver/apimachinery/validation/field-error.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   loadAdmissionKubeconfig,
   type WebhookCredentials,
-} from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
-import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.js';
-import { certificatesOf, watchWebhookEndpoint } from '../certs/webhook-endpoint.js';
-import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
-import { invalidPluginConfiguration } from './config-file.js';
+} from '../../../apiserver/webhook-client/kubeconfig-endpoint.ts';
+import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.ts';
+import { certificatesOf, watchWebhookEndpoint } from '../certs/webhook-endpoint.ts';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.ts';
+import { invalidPluginConfiguration } from './config-file.ts';
 
 export interface AdmissionWebhookConfig {
   /** Returns the endpoint that ImagePolicyWebhook calls. */

@@ -1,17 +1,17 @@
 // Sets up authentication, authorization and auditing. They are needed to build the API, but some
 // read its objects, so they are connected to it in later steps.
-import { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
-import { BootstrapTokenAuthenticator } from '../../../apiserver/auth/authentication/bootstrap-token.js';
-import { FrontProxy } from '../../../apiserver/auth/authentication/request-header.js';
-import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import type { Config } from '../../flags/config.js';
-import type { Pki } from '../../../apiserver/pki/pki.js';
-import { assertDistinctProxyCas } from '../certs/credential-files.js';
-import type { AccessControl } from '../create-api.js';
-import type { ServerContext } from '../server-context.js';
-import { openAuditLog } from '../serving/audit-file.js';
-import { createAuthenticators } from './authenticators.js';
-import { openAuthorizers, type OpenedAuthorizers } from './authorizers.js';
+import { Authenticator } from '../../../apiserver/auth/authentication/authenticator.ts';
+import { BootstrapTokenAuthenticator } from '../../../apiserver/auth/authentication/bootstrap-token.ts';
+import { FrontProxy } from '../../../apiserver/auth/authentication/request-header.ts';
+import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import type { Config } from '../../flags/config.ts';
+import type { Pki } from '../../../apiserver/pki/pki.ts';
+import { assertDistinctProxyCas } from '../certs/credential-files.ts';
+import type { AccessControl } from '../create-api.ts';
+import type { ServerContext } from '../server-context.ts';
+import { openAuditLog } from '../serving/audit-file.ts';
+import { createAuthenticators } from './authenticators.ts';
+import { openAuthorizers, type OpenedAuthorizers } from './authorizers.ts';
 
 interface OpenedAccessControl {
   readonly access: AccessControl;

@@ -1,40 +1,40 @@
 // Builds the JWT authenticators from --authentication-config or the --oidc-* flags. The file is
 // polled for changes. A new version takes effect once it is valid and all its issuers respond.
-import { errorMessage } from '../../../runtime/text/error-message.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
 import {
   JwtAuthenticator,
   signingAlgorithms,
   type JwtAuthenticatorOptions,
-} from '../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
+} from '../../../apiserver/auth/authentication/oidc/jwt-authenticator.ts';
 import {
   configurationFromOidcFlags,
   parseAuthenticationConfiguration,
-} from '../../../apiserver/auth/authentication/oidc/configuration.js';
+} from '../../../apiserver/auth/authentication/oidc/configuration.ts';
 import {
   anonymousChangedError,
   anonymousFlagConflictError,
   compileAuthenticationConfiguration,
   type AnonymousRules,
   type AuthenticationRules,
-} from '../../../apiserver/auth/authentication/oidc/config-validation.js';
+} from '../../../apiserver/auth/authentication/oidc/config-validation.ts';
 import type {
   AudienceAwareAuthenticator,
   TokenAuthResult,
-} from '../../../apiserver/auth/authentication/bearer-token.js';
-import { UsageError, type Config } from '../../flags/config.js';
-import type { OidcConfig } from '../../flags/authentication-config.js';
-import { formatFieldErrors } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { sleep } from '../../../runtime/time/clock.js';
+} from '../../../apiserver/auth/authentication/bearer-token.ts';
+import { UsageError, type Config } from '../../flags/config.ts';
+import type { OidcConfig } from '../../flags/authentication-config.ts';
+import { formatFieldErrors } from '../../../apiserver/apimachinery/validation/field-error.ts';
+import { sleep } from '../../../runtime/time/clock.ts';
 import {
   loadAndWatch,
   watchFiles,
   RetryableReloadError,
   type ReloadDeps,
-} from '../file-watcher.js';
-import { checkCertificate } from '../certs/credential-files.js';
-import { readFlagFile, readFlagFileText } from '../flag-files.js';
-import { ReloadMetrics } from './reload-metrics.js';
-import { withUsageError } from '../../../runtime/options/flag-parser.js';
+} from '../file-watcher.ts';
+import { checkCertificate } from '../certs/credential-files.ts';
+import { readFlagFile, readFlagFileText } from '../flag-files.ts';
+import { ReloadMetrics } from './reload-metrics.ts';
+import { withUsageError } from '../../../runtime/options/flag-parser.ts';
 
 export interface AuthenticatorsDeps extends Omit<ReloadDeps, 'signal'> {
   readonly lifetime: { readonly signal: AbortSignal };

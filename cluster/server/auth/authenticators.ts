@@ -1,14 +1,14 @@
 // Sets up OIDC, webhook and anonymous authentication. The OIDC and webhook code is loaded on
 // demand.
-import type { AnonymousRules } from '../../../apiserver/auth/authentication/oidc/config-validation.js';
-import type { AudienceAwareAuthenticator } from '../../../apiserver/auth/authentication/bearer-token.js';
-import type { Config } from '../../flags/config.js';
-import type { TokenWebhookConfig } from '../../flags/authentication-config.js';
-import type { AnonymousMode } from '../../../apiserver/http/filters/authenticate.js';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import type { MetricFamily } from '../../../runtime/metrics/metrics.js';
-import { flagFileError } from '../flag-files.js';
-import type { AuthenticatorsDeps } from './authentication-config-reloader.js';
+import type { AnonymousRules } from '../../../apiserver/auth/authentication/oidc/config-validation.ts';
+import type { AudienceAwareAuthenticator } from '../../../apiserver/auth/authentication/bearer-token.ts';
+import type { Config } from '../../flags/config.ts';
+import type { TokenWebhookConfig } from '../../flags/authentication-config.ts';
+import type { AnonymousMode } from '../../../apiserver/http/filters/authenticate.ts';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import type { MetricFamily } from '../../../runtime/metrics/metrics.ts';
+import { flagFileError } from '../flag-files.ts';
+import type { AuthenticatorsDeps } from './authentication-config-reloader.ts';
 
 export interface Authenticators {
   /** The token authenticators, in the order in which they are tried. */
@@ -38,7 +38,7 @@ async function createJwtAuthenticators(
   const withoutFile = { tokenAuthenticators: [], anonymous, metrics: () => [] };
   if (file === undefined && oidc === undefined) return withoutFile;
   const { watchAuthenticationConfig, createOidcAuthenticator } =
-    await import('./authentication-config-reloader.js');
+    await import('./authentication-config-reloader.ts');
   if (file === undefined)
     return {
       ...withoutFile,
@@ -62,9 +62,9 @@ async function openWebhook(
   const { signal } = deps.lifetime;
   const [{ WebhookTokenAuthenticator }, { WebhookClient }, { watchWebhookEndpoint }] =
     await Promise.all([
-      import('../../../apiserver/auth/authentication/token-webhook.js'),
-      import('../../../apiserver/webhook-client/webhook-client.js'),
-      import('../certs/webhook-endpoint.js'),
+      import('../../../apiserver/auth/authentication/token-webhook.ts'),
+      import('../../../apiserver/webhook-client/webhook-client.ts'),
+      import('../certs/webhook-endpoint.ts'),
     ]);
   const client = new WebhookClient(yieldToEventLoop);
   signal.addEventListener('abort', () => {

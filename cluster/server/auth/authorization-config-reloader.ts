@@ -1,14 +1,14 @@
 // Loads --authorization-config, and replaces the authorizers whenever that file or one of its
 // webhooks' files changes and is valid.
 import { createHash } from 'node:crypto';
-import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
-import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.js';
-import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
+import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.ts';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.ts';
 import {
   parseAuthorizationConfiguration,
   type AuthorizerSpec,
-} from './authorization-configuration.js';
-import { ReloadMetrics } from './reload-metrics.js';
+} from './authorization-configuration.ts';
+import { ReloadMetrics } from './reload-metrics.ts';
 
 /** Returns a function that collects the reload metrics. Rejects if the initial file is invalid. */
 export async function watchAuthorizationConfig(

@@ -1,23 +1,23 @@
 // Parses and validates the AuthorizationConfiguration in --authorization-config.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.js';
-import { authorizationTypes, type AuthorizationMode } from '../../flags/parser/value-parsers.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.ts';
+import { authorizationTypes, type AuthorizationMode } from '../../flags/parser/value-parsers.ts';
 import {
   getObject,
   getObjects,
   getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   readConfigFile,
   struct,
   stringFields,
   configApiVersions,
   type ConfigKind,
-} from '../../../apiserver/apimachinery/config-file.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
-import { validateDns1123Subdomain } from '../../../apiserver/apimachinery/validation/names.js';
-import { webhookSettingsFromFile } from './webhook-authorizer-config.js';
+} from '../../../apiserver/apimachinery/config-file.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
+import { validateDns1123Subdomain } from '../../../apiserver/apimachinery/validation/names.ts';
+import { webhookSettingsFromFile } from './webhook-authorizer-config.ts';
 
 export interface AuthorizerSpec {
   readonly type: AuthorizationMode;

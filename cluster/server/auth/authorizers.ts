@@ -4,28 +4,28 @@ import assert from 'node:assert/strict';
 import {
   UnionAuthorizer,
   type NamedAuthorizer,
-} from '../../../apiserver/auth/authorization/union-authorizer.js';
+} from '../../../apiserver/auth/authorization/union-authorizer.ts';
 import {
   alwaysAllow,
   alwaysDeny,
   type Mode,
-} from '../../../apiserver/auth/authorization/always-allow-deny.js';
-import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
+} from '../../../apiserver/auth/authorization/always-allow-deny.ts';
+import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.ts';
 import {
   RbacAuthorizer,
   type AuthorizerInformerDeps,
-} from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import type { Release } from '../../../apiserver/releases/release.js';
-import { defaultRbac } from '../../../apiserver/bootstrap/default-rbac.js';
-import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
-import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.js';
-import type { AuthorizationMode } from '../../flags/parser/value-parsers.js';
-import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
-import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
-import { certificatesOf } from '../certs/webhook-endpoint.js';
-import { readSettingsText, type ReadText } from '../../../apiserver/apimachinery/settings-text.js';
-import type { AuthorizerSpec } from './authorization-configuration.js';
-import type { WebhookAuthorizers } from './webhook-authorizers.js';
+} from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.ts';
+import type { Release } from '../../../apiserver/releases/release.ts';
+import { defaultRbac } from '../../../apiserver/bootstrap/default-rbac.ts';
+import type { AuthorizationConfig } from '../../flags/authorization-flags.ts';
+import { rethrowAsUsageError } from '../../../runtime/options/flag-parser.ts';
+import type { AuthorizationMode } from '../../flags/parser/value-parsers.ts';
+import type { MetricSource } from '../../../runtime/metrics/prometheus.ts';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.ts';
+import { certificatesOf } from '../certs/webhook-endpoint.ts';
+import { readSettingsText, type ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
+import type { AuthorizerSpec } from './authorization-configuration.ts';
+import type { WebhookAuthorizers } from './webhook-authorizers.ts';
 
 export interface OpenedAuthorizers {
   readonly authorizer: UnionAuthorizer;
@@ -70,7 +70,7 @@ export async function openAuthorizers(
     const loading = loadAndWatch({ flag: 'authorization-webhook-config-file', load }, deps);
     await loading.catch(rethrowAsUsageError(modes.join()));
   } else {
-    const { watchAuthorizationConfig } = await import('./authorization-config-reloader.js');
+    const { watchAuthorizationConfig } = await import('./authorization-config-reloader.ts');
     const watching = watchAuthorizationConfig(configFile, use, deps);
     families.push(
       await watching.catch(rethrowAsUsageError(`--authorization-config ${configFile}`)),
@@ -92,7 +92,7 @@ async function specsFromFlags(
 ): Promise<readonly AuthorizerSpec[]> {
   const specOf = async (type: AuthorizationMode): Promise<AuthorizerSpec> => {
     if (type !== 'Webhook') return { type, name: type.toLowerCase() };
-    const { webhookSettingsFromFlags } = await import('./webhook-authorizer-config.js');
+    const { webhookSettingsFromFlags } = await import('./webhook-authorizer-config.ts');
     return { type, name: 'default', webhook: await webhookSettingsFromFlags(flags, read) };
   };
   return Promise.all(modes.map(specOf));
@@ -154,12 +154,12 @@ class AuthorizerFactory {
       case 'ABAC': {
         const { policyFile } = this.#config;
         if (policyFile === undefined) throw new Error('ABAC needs --authorization-policy-file');
-        const { AbacAuthorizer } = await import('../../../apiserver/auth/authorization/abac.js');
+        const { AbacAuthorizer } = await import('../../../apiserver/auth/authorization/abac.ts');
         return new AbacAuthorizer(await readSettingsText(policyFile));
       }
       case 'Node': {
         const { NodeAuthorizer } =
-          await import('../../../apiserver/auth/authorization/node/node-authorizer.js');
+          await import('../../../apiserver/auth/authorization/node/node-authorizer.ts');
         const role = defaultRbac(this.#deps.release).find(
           ({ metadata }) => metadata.name === 'system:node',
         );
@@ -172,7 +172,7 @@ class AuthorizerFactory {
   }
 
   async #createWebhook({ webhook }: AuthorizerSpec): Promise<Mode> {
-    const { WebhookAuthorizers } = await import('./webhook-authorizers.js');
+    const { WebhookAuthorizers } = await import('./webhook-authorizers.ts');
     this.#webhooks ??= new WebhookAuthorizers(this.#deps);
     assert(webhook !== undefined);
     return this.#webhooks.open(webhook);

@@ -1,7 +1,7 @@
 // Builds the data that tells aggregated API servers which client CAs and front proxies to trust.
-import type { Config } from '../../flags/config.js';
-import { frontProxyClientName } from '../../../apiserver/pki/pki.js';
-import type { Credentials } from '../certs/credential-files.js';
+import type { Config } from '../../flags/config.ts';
+import { frontProxyClientName } from '../../../apiserver/pki/pki.ts';
+import type { Credentials } from '../certs/credential-files.ts';
 
 /**
  * Returns the data of the ConfigMap `extension-apiserver-authentication`.

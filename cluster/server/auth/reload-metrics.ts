@@ -1,7 +1,7 @@
 // Metrics for reloads of the authentication and authorization configuration, under upstream's
 // names.
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { MetricFamily } from '../../../runtime/metrics/metrics.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { MetricFamily } from '../../../runtime/metrics/metrics.ts';
 
 export class ReloadMetrics {
   readonly #prefix: string;

@@ -1,32 +1,32 @@
 // Manages the keys of ServiceAccount tokens: this server's signing key, the verification keys from
 // flags, and the public keys of other servers that share the store. Private keys are never shared.
 import { join } from 'node:path';
-import type { FindObject } from '../../../apiserver/auth/authentication/bound-object-lookup.js';
+import type { FindObject } from '../../../apiserver/auth/authentication/bound-object-lookup.ts';
 import {
   parseServiceAccountKeys,
   parseSigningKey,
   type ServiceAccountKey,
   type ServiceAccountKeySet,
   type SigningKey,
-} from '../../../apiserver/auth/authentication/service-account/keys.js';
-import { createEntryGetter } from '../../../apiserver/admission/listers.js';
-import type { Config } from '../../flags/config.js';
-import { apiServer } from '../../../apiserver/apimachinery/user-info.js';
-import { checkPrivateKey, readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.js';
-import { localClient } from '../../../apiserver/rest/local-client.js';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import { ensureDirectory } from '../../../store/index.js';
+} from '../../../apiserver/auth/authentication/service-account/keys.ts';
+import { createEntryGetter } from '../../../apiserver/admission/listers.ts';
+import type { Config } from '../../flags/config.ts';
+import { apiServer } from '../../../apiserver/apimachinery/user-info.ts';
+import { checkPrivateKey, readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.ts';
+import { localClient } from '../../../apiserver/rest/local-client.ts';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import { ensureDirectory } from '../../../store/index.ts';
 import {
   loadAndWatch,
   watchFiles,
   RetryableReloadError,
   type ReloadDeps,
-} from '../file-watcher.js';
-import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
-import { readFlagFile } from '../flag-files.js';
-import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.js';
-import type { CaBundleDeps } from '../certs/ca-bundle.js';
-import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.js';
+} from '../file-watcher.ts';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
+import { readFlagFile } from '../flag-files.ts';
+import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.ts';
+import type { CaBundleDeps } from '../certs/ca-bundle.ts';
+import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.ts';
 
 interface KeysContext extends CaBundleDeps {
   /** Ends the wait for a quorum. */
@@ -168,7 +168,7 @@ async function openSigningKey({
   const storedPem = path && (await readFileIfExists(path));
   if (path && storedPem !== undefined)
     return { signing: parseStoredKey(path, storedPem), pem: storedPem, path };
-  const { generatePrivateKey } = await import('../../../apiserver/pki/certificates.js');
+  const { generatePrivateKey } = await import('../../../apiserver/pki/certificates.ts');
   const pem = generatePrivateKey();
   const isPersisted = directory !== undefined && path !== undefined && !inMemory;
   if (isPersisted) {

@@ -1,10 +1,10 @@
 // Warns at startup about users in --token-auth-file that have no RBAC binding, and suggests a fix.
 // Before RBAC was implemented, these users had full access.
-import { nodeNameOfUser } from '../../../apiserver/auth/authorization/node/identity.js';
-import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import type { Config } from '../../flags/config.js';
-import { shellQuote } from '../../../runtime/shell/shell-quote.js';
-import type { ServerContext } from '../server-context.js';
+import { nodeNameOfUser } from '../../../apiserver/auth/authorization/node/identity.ts';
+import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.ts';
+import type { Config } from '../../flags/config.ts';
+import { shellQuote } from '../../../runtime/shell/shell-quote.ts';
+import type { ServerContext } from '../server-context.ts';
 
 const maxListedUsers = 10;
 

@@ -1,19 +1,19 @@
 // Builds the settings of an authorization webhook from flags or from an AuthorizationConfiguration.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import type { AuthExpression } from '../../../apiserver/auth/cel-expression.js';
-import { compileCondition } from '../../../apiserver/auth/authorization/webhook/match-conditions.js';
-import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.js';
-import type { Config } from '../../flags/config.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import type { AuthExpression } from '../../../apiserver/auth/cel-expression.ts';
+import { compileCondition } from '../../../apiserver/auth/authorization/webhook/match-conditions.ts';
+import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.ts';
+import type { Config } from '../../flags/config.ts';
 import {
   getObject,
   getObjects,
   getOptionalBool,
   getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
-import { endpointFromKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
+} from '../../../apiserver/apimachinery/field-accessors.ts';
+import { parseGoDuration } from '../../../apiserver/apimachinery/duration.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
+import { endpointFromKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.ts';
 
 const maxTimeoutMs = 30_000;
 const maxConditions = 64;

@@ -2,12 +2,12 @@
 import {
   WebhookAuthorizer,
   type WebhookAuthorizerDeps,
-} from '../../../apiserver/auth/authorization/webhook/webhook-authorizer.js';
-import { WebhookMetrics } from '../../../apiserver/auth/authorization/webhook/webhook-metrics.js';
-import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.js';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
-import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
+} from '../../../apiserver/auth/authorization/webhook/webhook-authorizer.ts';
+import { WebhookMetrics } from '../../../apiserver/auth/authorization/webhook/webhook-metrics.ts';
+import type { WebhookSettings } from '../../../apiserver/auth/authorization/webhook/settings.ts';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.ts';
+import type { MetricSource } from '../../../runtime/metrics/prometheus.ts';
 
 export class WebhookAuthorizers {
   readonly #client = new WebhookClient(yieldToEventLoop);

@@ -1,16 +1,16 @@
 // Tracks the CAs that this server trusts for client certificates and writes into kubeconfigs. The
 // bundle changes as servers that share the store join and leave.
-import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
-import type { Pki } from '../../../apiserver/pki/pki.js';
-import type { Config } from '../../flags/config.js';
-import type { Listener } from '../../../apiserver/http/transport/listener.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { KeyValueStore } from '../../../store/index.js';
-import { buildAuthenticationInfo } from '../auth/extension-apiserver-authentication.js';
-import type { Credentials } from './credential-files.js';
-import type { Log } from '../logger.js';
-import type { ShutdownStack } from '../shutdown-stack.js';
-import { publishAndWatch } from './shared-ca-bundle.js';
+import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.ts';
+import type { Pki } from '../../../apiserver/pki/pki.ts';
+import type { Config } from '../../flags/config.ts';
+import type { Listener } from '../../../apiserver/http/transport/listener.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { KeyValueStore } from '../../../store/index.ts';
+import { buildAuthenticationInfo } from '../auth/extension-apiserver-authentication.ts';
+import type { Credentials } from './credential-files.ts';
+import type { Log } from '../logger.ts';
+import type { ShutdownStack } from '../shutdown-stack.ts';
+import { publishAndWatch } from './shared-ca-bundle.ts';
 
 export interface CaBundleDeps {
   readonly store: KeyValueStore;

@@ -3,10 +3,10 @@
 //
 // An entry that any server has withdrawn is always attached to a lease. Members share their CA, and
 // one that still has a stolen key may be removed or lose its disk before it withdraws that key itself.
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import { encodeKey } from '../../../apiserver/storage/keys.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import { StoreError, type Compare, type KeyValueStore, type Txn } from '../../../store/index.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { encodeKey } from '../../../apiserver/storage/keys.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import { StoreError, type Compare, type KeyValueStore, type Txn } from '../../../store/index.ts';
 
 export interface PublishOptions {
   readonly store: KeyValueStore;

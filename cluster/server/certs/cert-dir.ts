@@ -1,11 +1,11 @@
 // Generates a self-signed serving certificate in an empty --cert-dir, as kube-apiserver does.
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { servingSans } from '../../../apiserver/pki/serving-sans.js';
-import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
-import type { Config } from '../../flags/config.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.js';
+import { servingSans } from '../../../apiserver/pki/serving-sans.ts';
+import { openSelfSigned } from '../../../apiserver/pki/self-signed.ts';
+import type { Config } from '../../flags/config.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.ts';
 
 /** Never overwrites an existing certificate or key. */
 export async function fillCertDir(config: Config): Promise<void> {

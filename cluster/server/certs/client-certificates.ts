@@ -1,8 +1,8 @@
 // The client certificates that this server presents to kubelets and to extension API servers,
 // unless flags name others. They are issued on first use and exist only in memory.
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { isFresh, issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import { isFresh, issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
 
 /** The default RBAC objects bind this user to the ClusterRole `system:kubelet-api-admin`. */
 const kubeletClientName = 'system:kube-apiserver-kubelet-client';

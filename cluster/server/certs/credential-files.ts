@@ -2,17 +2,17 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
-import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { findPemLayoutError, parsePrivateKey } from '../../../apiserver/pki/pem-file.js';
-import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.js';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import { findPemLayoutError, parsePrivateKey } from '../../../apiserver/pki/pem-file.ts';
+import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.ts';
 import {
   parseTokenFile,
   StaticTokenAuthenticator,
-} from '../../../apiserver/auth/authentication/bearer-token.js';
-import { UsageError, type Config } from '../../flags/config.js';
-import type { KeyPairFiles } from '../../flags/proxy-flags.js';
-import { readFlagFile } from '../flag-files.js';
+} from '../../../apiserver/auth/authentication/bearer-token.ts';
+import { UsageError, type Config } from '../../flags/config.ts';
+import type { KeyPairFiles } from '../../flags/proxy-flags.ts';
+import { readFlagFile } from '../flag-files.ts';
 
 /** The current contents of the files. rotation.ts reloads CAs and certificates when they change. */
 export interface Credentials {

@@ -1,19 +1,19 @@
 // Decides who receives this server's CA with its private key, which a joining member asks for.
 // Otherwise, a private key leaves a server only sealed to the recovery key, in a snapshot.
 import { TLSSocket } from 'node:tls';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
 import {
   isMaster,
   mastersGroup,
   type UserInfo,
-} from '../../../apiserver/apimachinery/user-info.js';
-import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
-import type { RequestContext } from '../../../apiserver/http/request-context.js';
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { caCommonName, isGeneratedCa, type Pki } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import type { Config } from '../../flags/config.js';
-import { isValidJoinToken } from './join-token.js';
+} from '../../../apiserver/apimachinery/user-info.ts';
+import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.ts';
+import type { RequestContext } from '../../../apiserver/http/request-context.ts';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import { caCommonName, isGeneratedCa, type Pki } from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import type { Config } from '../../flags/config.ts';
+import { isValidJoinToken } from './join-token.ts';
 
 const refuse = (message: string): ApiError => new ApiError(403, 'Forbidden', message);
 

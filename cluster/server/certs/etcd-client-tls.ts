@@ -1,10 +1,10 @@
 // Loads and reloads the files with which the server connects to an external etcd.
-import type { ReadText } from '../../../apiserver/apimachinery/settings-text.js';
-import type { EtcdClientOptions } from '../../../store/index.js';
-import type { EtcdConfig } from '../../flags/etcd-config.js';
-import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
-import { readFlagFile } from '../flag-files.js';
-import { checkCertificate, readKeyPair } from './credential-files.js';
+import type { ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
+import type { EtcdClientOptions } from '../../../store/index.ts';
+import type { EtcdConfig } from '../../flags/etcd-config.ts';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.ts';
+import { readFlagFile } from '../flag-files.ts';
+import { checkCertificate, readKeyPair } from './credential-files.ts';
 
 type EtcdClientTls = NonNullable<EtcdClientOptions['tls']>;
 

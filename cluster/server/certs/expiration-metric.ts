@@ -1,9 +1,9 @@
 // Reports when the certificates that the server uses expire. It is computed for each scrape.
-import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.js';
-import type { Pki } from '../../../apiserver/pki/pki.js';
-import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.js';
-import type { ServerContext } from '../server-context.js';
-import type { CertificateSource, Pem } from './certificate-source.js';
+import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.ts';
+import type { Pki } from '../../../apiserver/pki/pki.ts';
+import { metric, type MetricFamily } from '../../../runtime/metrics/metrics.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { CertificateSource, Pem } from './certificate-source.ts';
 
 export function certificateExpirationMetric(
   {

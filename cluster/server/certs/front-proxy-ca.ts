@@ -2,19 +2,19 @@
 // cluster CA, and never authenticates a request to this server. Each server has its own, and shares
 // the certificate through the store.
 import { join } from 'node:path';
-import type { Config } from '../../flags/config.js';
-import { createClientCertificate, type KeyPair } from '../../../apiserver/pki/certificates.js';
+import type { Config } from '../../flags/config.ts';
+import { createClientCertificate, type KeyPair } from '../../../apiserver/pki/certificates.ts';
 import {
   frontProxyCaName,
   frontProxyClientName,
   leafValidityDays,
   openCa,
   validity,
-} from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import type { ServerContext } from '../server-context.js';
-import { issueOnDemand } from './client-certificates.js';
-import { caCertificates, publishAndWatch } from './shared-ca-bundle.js';
+} from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import type { ServerContext } from '../server-context.ts';
+import { issueOnDemand } from './client-certificates.ts';
+import { caCertificates, publishAndWatch } from './shared-ca-bundle.ts';
 
 /** Returns a function that provides the client certificate. */
 export async function openFrontProxyCa(

@@ -2,17 +2,17 @@
 // with which it would return from a lost disk.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { pemBlocks } from '../../../apiserver/apimachinery/pem.js';
-import { readCredentials, readServerEndpoint } from '../../../apiserver/kubeconfig/connection.js';
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { readFileIfExists, renewBeforeMs, saveReceivedCa } from '../../../apiserver/pki/pki.js';
-import { readClientConfig } from '../../../client/transport/kubeconfig-loader.js';
-import type { JoinTarget } from '../../../store/index.js';
-import type { Config } from '../../flags/config.js';
-import type { Log, LogMessage } from '../logger.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { dayMs } from '../../../runtime/time/time-units.js';
-import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.js';
+import { pemBlocks } from '../../../apiserver/apimachinery/pem.ts';
+import { readCredentials, readServerEndpoint } from '../../../apiserver/kubeconfig/connection.ts';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import { readFileIfExists, renewBeforeMs, saveReceivedCa } from '../../../apiserver/pki/pki.ts';
+import { readClientConfig } from '../../../client/transport/kubeconfig-loader.ts';
+import type { JoinTarget } from '../../../store/index.ts';
+import type { Config } from '../../flags/config.ts';
+import type { Log, LogMessage } from '../logger.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { dayMs } from '../../../runtime/time/time-units.ts';
+import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.ts';
 
 /** The server that --join names, with what this server needs to know of its credentials. */
 export interface ServerJoinTarget extends JoinTarget {

@@ -11,8 +11,8 @@ import {
   timingSafeEqual,
   X509Certificate,
 } from 'node:crypto';
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { dayMs } from '../../../runtime/time/time-units.js';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import { dayMs } from '../../../runtime/time/time-units.ts';
 
 export interface JoinToken {
   readonly text: string;

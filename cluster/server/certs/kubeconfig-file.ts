@@ -4,16 +4,16 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { readKubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
-import { clusterName, writeKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
-import type { Config } from '../../flags/config.js';
-import { ignoreInGit, literalName } from '../../../runtime/files/git-ignore.js';
-import { writeOutput } from '../../../runtime/files/write-output.js';
-import { ensureDirectory } from '../../../store/index.js';
-import { isInDataDir, withWriter, type WriterConfig } from './kubeconfig-owner.js';
-import type { Kubeconfigs } from './kubeconfigs.js';
-import { checkReplaceable, withUserEntries } from './replaceable-kubeconfig.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { readKubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.ts';
+import { clusterName, writeKubeconfig } from '../../../apiserver/pki/kubeconfig.ts';
+import type { Config } from '../../flags/config.ts';
+import { ignoreInGit, literalName } from '../../../runtime/files/git-ignore.ts';
+import { writeOutput } from '../../../runtime/files/write-output.ts';
+import { ensureDirectory } from '../../../store/index.ts';
+import { isInDataDir, withWriter, type WriterConfig } from './kubeconfig-owner.ts';
+import type { Kubeconfigs } from './kubeconfigs.ts';
+import { checkReplaceable, withUserEntries } from './replaceable-kubeconfig.ts';
 
 /**
  * Returns the path to write to. An in-memory server does not lock the data directory, so the

@@ -5,14 +5,14 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { connect } from 'node:tls';
-import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { adminUserName, clusterName } from '../../../apiserver/pki/kubeconfig.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
-import { isSameDirectory } from '../../../store/index.js';
-import type { Config } from '../../flags/config.js';
-import { checkReplaceable, readKubeconfigDocument } from './replaceable-kubeconfig.js';
+import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { adminUserName, clusterName } from '../../../apiserver/pki/kubeconfig.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
+import { isSameDirectory } from '../../../store/index.ts';
+import type { Config } from '../../flags/config.ts';
+import { checkReplaceable, readKubeconfigDocument } from './replaceable-kubeconfig.ts';
 
 export type WriterConfig = Pick<Config, 'dataDir' | 'inMemory'>;
 

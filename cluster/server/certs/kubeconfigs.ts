@@ -1,9 +1,9 @@
 // Generates kubeconfigs with client certificates. Certificates use the system time, not the
 // cluster's injected clock, because TLS verification does too.
-import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
-import { issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import type { CaBundle } from './ca-bundle.js';
+import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconfig.ts';
+import { issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import type { CaBundle } from './ca-bundle.ts';
 
 export class Kubeconfigs {
   readonly #url: string;

@@ -3,20 +3,20 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { rejectUsersAndKubelets } from '../../../apiserver/pki/member-certificate.js';
-import { readPair } from '../../../apiserver/pki/pki.js';
-import { isUnspecified, machineSans } from '../../../apiserver/pki/serving-sans.js';
-import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/self-signed.js';
-import { UsageError } from '../../flags/config.js';
-import type { TlsFiles } from '../../flags/member-config.js';
-import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import type { TlsRules } from '../../../runtime/net/listen.js';
-import { flagFileError, readFlagFile } from '../flag-files.js';
-import { checkCertificate, checkKey } from './credential-files.js';
-import { readTlsRules } from './peer-verification.js';
-import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import { rejectUsersAndKubelets } from '../../../apiserver/pki/member-certificate.ts';
+import { readPair } from '../../../apiserver/pki/pki.ts';
+import { isUnspecified, machineSans } from '../../../apiserver/pki/serving-sans.ts';
+import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/self-signed.ts';
+import { UsageError } from '../../flags/config.ts';
+import type { TlsFiles } from '../../flags/member-config.ts';
+import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import type { TlsRules } from '../../../runtime/net/listen.ts';
+import { flagFileError, readFlagFile } from '../flag-files.ts';
+import { checkCertificate, checkKey } from './credential-files.ts';
+import { readTlsRules } from './peer-verification.ts';
+import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.ts';
 
 export interface ListenerTls extends KeyPair {
   /**

@@ -2,24 +2,24 @@
 // own. See apiserver/pki/member-certificate.ts for the role that both ends check.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NamedCertificate } from '../../../apiserver/http/transport/listener.js';
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
+import type { NamedCertificate } from '../../../apiserver/http/transport/listener.ts';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
 import {
   checkMemberRole,
   issueMemberCertificate,
   memberServerName,
-} from '../../../apiserver/pki/member-certificate.js';
+} from '../../../apiserver/pki/member-certificate.ts';
 import {
   caCommonName,
   isGeneratedCa,
   openCa,
   saveReceivedCa,
   type Pki,
-} from '../../../apiserver/pki/pki.js';
-import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import type { PeersTls } from '../../../store/index.js';
-import { UsageError, type Config } from '../../flags/config.js';
+} from '../../../apiserver/pki/pki.ts';
+import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import type { PeersTls } from '../../../store/index.ts';
+import { UsageError, type Config } from '../../flags/config.ts';
 
 export const peersUseClusterCa = ({ store: { peers } }: Config): boolean =>
   peers.tls.auto && peers.tls.certificate === undefined;

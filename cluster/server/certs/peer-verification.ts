@@ -3,15 +3,15 @@
 import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { mastersGroup } from '../../../apiserver/apimachinery/user-info.js';
-import { normalizeSerial, revokedSerials } from '../../../apiserver/pki/crl.js';
-import { subjectNames, type SubjectNames } from '../../../apiserver/pki/subject-names.js';
-import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
-import { hostAndPort, isSocketFile } from '../../flags/parser/url-parsers.js';
-import type { TlsLimits } from '../../flags/member-config.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
-import type { TlsRules } from '../../../runtime/net/listen.js';
-import { withUsageError } from '../../../runtime/options/flag-parser.js';
+import { mastersGroup } from '../../../apiserver/apimachinery/user-info.ts';
+import { normalizeSerial, revokedSerials } from '../../../apiserver/pki/crl.ts';
+import { subjectNames, type SubjectNames } from '../../../apiserver/pki/subject-names.ts';
+import { isUnspecified } from '../../../apiserver/pki/serving-sans.ts';
+import { hostAndPort, isSocketFile } from '../../flags/parser/url-parsers.ts';
+import type { TlsLimits } from '../../flags/member-config.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
+import type { TlsRules } from '../../../runtime/net/listen.ts';
+import { withUsageError } from '../../../runtime/options/flag-parser.ts';
 
 type CertificateCheck = NonNullable<TlsRules['checkCertificate']>;
 

@@ -3,12 +3,12 @@
 // key change at runtime is a rotation, and earlier signatures stay valid. Withdrawn keys are recorded
 // too, because a restore of an earlier snapshot brings them back.
 import { join, posix } from 'node:path';
-import { readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.js';
-import { encodeKey } from '../../../apiserver/storage/keys.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { ensureDirectory, type KeyValueStore, type Op } from '../../../store/index.js';
-import type { Log } from '../logger.js';
-import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.js';
+import { readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.ts';
+import { encodeKey } from '../../../apiserver/storage/keys.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { ensureDirectory, type KeyValueStore, type Op } from '../../../store/index.ts';
+import type { Log } from '../logger.ts';
+import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.ts';
 
 export interface PublishedKeyRecord {
   readonly store: KeyValueStore;

@@ -1,9 +1,9 @@
 // Reloads the certificate, key and CA files of the store's listeners. New connections use the new
 // files, and open ones are not affected.
 import { stat } from 'node:fs/promises';
-import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
-import { readFiles, watchFiles, type ReloadDeps } from '../file-watcher.js';
-import { readListenerTls, tlsMaterial, type TlsRequest } from './listener-tls.js';
+import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.ts';
+import { readFiles, watchFiles, type ReloadDeps } from '../file-watcher.ts';
+import { readListenerTls, tlsMaterial, type TlsRequest } from './listener-tls.ts';
 
 export type TlsReloadDeps = ReloadDeps;
 

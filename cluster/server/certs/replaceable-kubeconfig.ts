@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { parseKubeconfig, type Kubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
-import { adminUserName, clusterName } from '../../../apiserver/pki/kubeconfig.js';
-import { resolveDestination } from '../../../runtime/files/write-output.js';
-import { UsageError } from '../../../runtime/options/flag-parser.js';
+import { getObjects } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import { parseKubeconfig, type Kubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.ts';
+import { adminUserName, clusterName } from '../../../apiserver/pki/kubeconfig.ts';
+import { resolveDestination } from '../../../runtime/files/write-output.ts';
+import { UsageError } from '../../../runtime/options/flag-parser.ts';
 
 const maxKubeconfigBytes = 16 * 2 ** 20;
 const maxListedEntries = 3;

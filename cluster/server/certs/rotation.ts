@@ -1,12 +1,12 @@
 // Rotates certificates at runtime: reloads the files that flags name, and renews generated
 // certificates before they expire. The server's CA lasts ten years and is extended only at startup.
 import { X509Certificate } from 'node:crypto';
-import { dayMs } from '../../../runtime/time/time-units.js';
-import type { Config } from '../../flags/config.js';
-import type { KeyPair } from '../../../apiserver/pki/certificates.js';
-import { isFresh, openPki, type Pki, type PkiOptions } from '../../../apiserver/pki/pki.js';
-import { sleep, systemTimeMs } from '../../../runtime/time/clock.js';
-import { watchFiles } from '../file-watcher.js';
+import { dayMs } from '../../../runtime/time/time-units.ts';
+import type { Config } from '../../flags/config.ts';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import { isFresh, openPki, type Pki, type PkiOptions } from '../../../apiserver/pki/pki.ts';
+import { sleep, systemTimeMs } from '../../../runtime/time/clock.ts';
+import { watchFiles } from '../file-watcher.ts';
 import {
   checkCertificate,
   parseKeyPair,
@@ -14,8 +14,8 @@ import {
   assertDistinctProxyCas,
   servingFilesOf,
   type MutableCredentials,
-} from './credential-files.js';
-import type { CaBundle, CaBundleDeps } from './ca-bundle.js';
+} from './credential-files.ts';
+import type { CaBundle, CaBundleDeps } from './ca-bundle.ts';
 
 /** A Pki that always returns the latest certificates. */
 export class RenewablePki implements Pki {

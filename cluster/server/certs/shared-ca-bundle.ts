@@ -5,19 +5,19 @@
 // This adds no exposure: the values are public, and write access to these storage keys already
 // implies write access to every object.
 import { X509Certificate } from 'node:crypto';
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { encodeKey } from '../../../apiserver/storage/keys.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import { prefixEnd, type KeyValueStore } from '../../../store/index.js';
-import type { Log } from '../logger.js';
-import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.js';
-import { publishPem } from './ca-publisher.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { encodeKey } from '../../../apiserver/storage/keys.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import { prefixEnd, type KeyValueStore } from '../../../store/index.ts';
+import type { Log } from '../logger.ts';
+import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.ts';
+import { publishPem } from './ca-publisher.ts';
 import {
   recordRotation,
   withdrawalMarkerOf,
   withdrawReplaced,
   type PublishedKeyRecord,
-} from './published-keys.js';
+} from './published-keys.ts';
 
 export interface SharedPemType {
   /** The key prefix below the root. No resource path starts with a dot, so it cannot collide. */

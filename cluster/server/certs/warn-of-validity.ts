@@ -1,8 +1,8 @@
 // Reports a certificate file that the other side of a connection would reject because of its dates.
 import type { X509Certificate } from 'node:crypto';
-import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import type { Log } from '../logger.js';
+import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import type { Log } from '../logger.ts';
 
 /** Does nothing for a file without certificates. */
 export function warnOfValidity(flag: string, file: string, text: string, log: Log): void {

@@ -1,8 +1,8 @@
 // Loads and reloads the kubeconfig of a webhook, with the files that it names.
-import { endpointFromKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
-import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.js';
-import { loadAndWatch, type ReloadDeps } from '../file-watcher.js';
-import type { CertificatesInUse } from './certificate-source.js';
+import { endpointFromKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.ts';
+import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.ts';
+import { loadAndWatch, type ReloadDeps } from '../file-watcher.ts';
+import type { CertificatesInUse } from './certificate-source.ts';
 
 interface WebhookKubeconfig {
   readonly flag: string;

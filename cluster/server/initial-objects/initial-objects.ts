@@ -1,24 +1,24 @@
 // Creates the `crds` and `objects` of startCluster, or updates them in an existing data directory.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { WatchesSuspendedError } from '../../../apiserver/storage/store-errors.js';
-import { ClusterError } from '../../cluster-error.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { WatchesSuspendedError } from '../../../apiserver/storage/store-errors.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import {
   inApplyOrder,
   isCrd,
   isEstablished,
   namesConflictOf,
-} from '../../../client/apply/apply-order.js';
-import { createApplyPatch, withoutRepeatedItems } from '../../../client/apply/apply-patch.js';
-import { loadSources, nameOf, type ManifestSource } from './manifests.js';
+} from '../../../client/apply/apply-order.ts';
+import { createApplyPatch, withoutRepeatedItems } from '../../../client/apply/apply-patch.ts';
+import { loadSources, nameOf, type ManifestSource } from './manifests.ts';
 
 export interface InitialObjects {
   readonly crds: readonly ManifestSource[];

@@ -1,19 +1,19 @@
 // Loads the `crds` and `objects` options of startCluster: files, directories, globs and objects.
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { toJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ObjectLike } from '../../../apiserver/apimachinery/local-client-types.js';
-import { ManifestBudget } from '../../../apiserver/apimachinery/manifest-budget.js';
+import { toJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { ObjectLike } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { ManifestBudget } from '../../../apiserver/apimachinery/manifest-budget.ts';
 import {
   describeSource,
   readDocuments,
   toManifests,
   type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
-import { formatOptionValue } from '../../../runtime/options/option-validation.js';
-import { expandGlob, findManifestFiles } from '../../../runtime/files/glob.js';
-import { readInputFile } from '../../../runtime/files/read-input.js';
+} from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { formatOptionValue } from '../../../runtime/options/option-validation.ts';
+import { expandGlob, findManifestFiles } from '../../../runtime/files/glob.ts';
+import { readInputFile } from '../../../runtime/files/read-input.ts';
 
 /** A path, a glob (`test/**\/*.yaml`), the URL of a file or directory, or an object. */
 export type ManifestSource =

@@ -1,21 +1,21 @@
 // Opens the audit log, on a file or stdout, and loads the audit policy.
 import { realpathSync, statSync } from 'node:fs';
 import { parse } from 'node:path';
-import type { AuditRotation } from '../../flags/audit-flags.js';
-import type { Config } from '../../flags/config.js';
-import { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
+import type { AuditRotation } from '../../flags/audit-flags.ts';
+import type { Config } from '../../flags/config.ts';
+import { AuditLog } from '../../../apiserver/http/audit/audit-log.ts';
 import {
   compileAuditPolicy,
   defaultPolicy,
   parseAuditPolicy,
-} from '../../../apiserver/http/audit/policy.js';
-import { literalName } from '../../../runtime/files/git-ignore.js';
-import { excludeFromGit, protectStdout } from '../../../runtime/files/protect-secret.js';
-import { sleep, systemClock } from '../../../runtime/time/clock.js';
-import type { ServerContext } from '../server-context.js';
-import { readFlagFile, flagFileError } from '../flag-files.js';
-import { keepProcessAlive } from '../../../runtime/process/keep-process-alive.js';
-import { lacksReader, RotatingLogFile } from './rotating-log-file.js';
+} from '../../../apiserver/http/audit/policy.ts';
+import { literalName } from '../../../runtime/files/git-ignore.ts';
+import { excludeFromGit, protectStdout } from '../../../runtime/files/protect-secret.ts';
+import { sleep, systemClock } from '../../../runtime/time/clock.ts';
+import type { ServerContext } from '../server-context.ts';
+import { readFlagFile, flagFileError } from '../flag-files.ts';
+import { keepProcessAlive } from '../../../runtime/process/keep-process-alive.ts';
+import { lacksReader, RotatingLogFile } from './rotating-log-file.ts';
 
 /**
  * How long shutdown waits to audit controllers' pending writes, which never finish without a

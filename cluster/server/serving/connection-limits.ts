@@ -1,12 +1,12 @@
 // Chooses the limits of connections and HTTP/2 streams. Without --max-connections, a server that owns
 // its process takes as many connections and watches as its memory and its open files allow.
 import { totalmem } from 'node:os';
-import type { ConnectionLimits } from '../../../apiserver/http/transport/connection-limit.js';
-import { readMemoryLimitBytes } from '../../../runtime/memory/container-memory.js';
-import type { Config } from '../../flags/config.js';
-import type { ServerContext } from '../server-context.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
-import { thresholds } from '../../../runtime/memory/thresholds.js';
+import type { ConnectionLimits } from '../../../apiserver/http/transport/connection-limit.ts';
+import { readMemoryLimitBytes } from '../../../runtime/memory/container-memory.ts';
+import type { Config } from '../../flags/config.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
+import { thresholds } from '../../../runtime/memory/thresholds.ts';
 
 const defaultLimit = 10_000;
 

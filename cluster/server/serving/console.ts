@@ -1,20 +1,20 @@
 // Starts the web console for a running server. Its code is loaded on demand.
-import type { ConsoleOptions, ConsoleServer } from '../../../console/console-server.js';
-import { LocalMemberLink, type MemberLink } from '../../../console/member-link.js';
-import type { RecorderSource } from '../../../console/recorder.js';
-import type { Config } from '../../flags/config.js';
-import type { TestHooks } from '../../../apiserver/http/filter-chain.js';
+import type { ConsoleOptions, ConsoleServer } from '../../../console/console-server.ts';
+import { LocalMemberLink, type MemberLink } from '../../../console/member-link.ts';
+import type { RecorderSource } from '../../../console/recorder.ts';
+import type { Config } from '../../flags/config.ts';
+import type { TestHooks } from '../../../apiserver/http/filter-chain.ts';
 import type {
   FaultHandle,
   TestFailure,
-} from '../../../apiserver/apimachinery/test-control-types.js';
-import type { TestSupport } from './test-controls.js';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import { terminalShell } from '../../../runtime/shell/terminal-shell.js';
-import type { AccessControl } from '../create-api.js';
-import type { ServerContext } from '../server-context.js';
-import { FailureReports } from './failure-reports.js';
-import { createKeyToResource } from './key-to-resource.js';
+} from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { TestSupport } from './test-controls.ts';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import { terminalShell } from '../../../runtime/shell/terminal-shell.ts';
+import type { AccessControl } from '../create-api.ts';
+import type { ServerContext } from '../server-context.ts';
+import { FailureReports } from './failure-reports.ts';
+import { createKeyToResource } from './key-to-resource.ts';
 
 interface OpenConsoleOptions {
   readonly port: number;
@@ -158,7 +158,7 @@ export async function openConsole({
   alwaysRecord = false,
   ...options
 }: OpenConsoleDeps): Promise<OpenedConsole> {
-  const { ConsoleServer } = await import('../../../console/console-server.js');
+  const { ConsoleServer } = await import('../../../console/console-server.ts');
   const consoleServer = await ConsoleServer.listen({
     ...options,
     ...context,

@@ -1,16 +1,16 @@
 // Serves the etcd API on --listen-client-urls, for etcdctl and backups. It bypasses Kubernetes
 // access control, so it is off by default. With --auto-tls, clients need an administrator's
 // certificate from one of the servers' CAs.
-import { UsageError, type Config } from '../../flags/config.js';
-import { isSecure } from '../../flags/parser/url-parsers.js';
-import { startEtcdApi } from '../../../store/index.js';
-import type { Pki } from '../../../apiserver/pki/pki.js';
-import type { ServerContext } from '../server-context.js';
-import type { ListenerTls } from '../../../runtime/net/listen.js';
-import { tlsMaterial } from '../certs/listener-tls.js';
-import { openClientListenerTls } from '../certs/reload-listener-tls.js';
-import { administratorsOnly } from '../certs/peer-verification.js';
-import type { CaBundle } from '../certs/ca-bundle.js';
+import { UsageError, type Config } from '../../flags/config.ts';
+import { isSecure } from '../../flags/parser/url-parsers.ts';
+import { startEtcdApi } from '../../../store/index.ts';
+import type { Pki } from '../../../apiserver/pki/pki.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { ListenerTls } from '../../../runtime/net/listen.ts';
+import { tlsMaterial } from '../certs/listener-tls.ts';
+import { openClientListenerTls } from '../certs/reload-listener-tls.ts';
+import { administratorsOnly } from '../certs/peer-verification.ts';
+import type { CaBundle } from '../certs/ca-bundle.ts';
 
 /** The same shutdown grace period as the Kubernetes API listener has. */
 const graceMs = 300;

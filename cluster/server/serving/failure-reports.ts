@@ -1,14 +1,14 @@
 // Makes failure reports of a running server, for its console and as HTML. The code that builds them
 // is loaded on demand.
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import type { TestFailure } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { RedactorOptions } from '../../../client/redaction/redactor.js';
-import type { Recording } from '../../../console/report/recording.js';
-import type { Report, ReportSummary } from '../../../console/report/report-types.js';
-import type { RequestLog } from '../../test-controls/request-log.js';
-import type { ServerContext } from '../server-context.js';
-import { createKeyToResource } from './key-to-resource.js';
-import type { TestSupport } from './test-controls.js';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import type { TestFailure } from '../../../apiserver/apimachinery/test-control-types.ts';
+import type { RedactorOptions } from '../../../client/redaction/redactor.ts';
+import type { Recording } from '../../../console/report/recording.ts';
+import type { Report, ReportSummary } from '../../../console/report/report-types.ts';
+import type { RequestLog } from '../../test-controls/request-log.ts';
+import type { ServerContext } from '../server-context.ts';
+import { createKeyToResource } from './key-to-resource.ts';
+import type { TestSupport } from './test-controls.ts';
 
 interface FailureReportsDeps {
   readonly context: Pick<ServerContext, 'timeline' | 'clock'>;
@@ -16,7 +16,7 @@ interface FailureReportsDeps {
   readonly keyRoot: string;
 }
 
-const loadBuilder = () => import('../../../console/report/build-report.js');
+const loadBuilder = () => import('../../../console/report/build-report.ts');
 
 export class FailureReports {
   readonly #deps: FailureReportsDeps;
@@ -33,7 +33,7 @@ export class FailureReports {
   async record(): Promise<Recording> {
     const { context, deps, keyRoot } = this.#deps;
     const log = await this.#support.startRequestLog();
-    const { record } = await import('../../../console/report/recording.js');
+    const { record } = await import('../../../console/report/recording.ts');
     return record({
       store: deps.store,
       keyRoot,

@@ -1,11 +1,11 @@
 // Sets up API Priority and Fairness (APF), with the object and watcher counts that it uses to
 // estimate the cost of a request.
-import { countCandidates } from '../../../apiserver/http/flow-control/count-candidates.js';
-import { bootstrapFlowControlObjects } from '../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
-import type { Config } from '../../flags/config.js';
-import { FlowController } from '../../../apiserver/http/flow-control/controller.js';
-import type { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import { countCandidates } from '../../../apiserver/http/flow-control/count-candidates.ts';
+import { bootstrapFlowControlObjects } from '../../../apiserver/kinds/flowcontrol/bootstrap-config.ts';
+import type { Config } from '../../flags/config.ts';
+import { FlowController } from '../../../apiserver/http/flow-control/controller.ts';
+import type { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.ts';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
 
 export function createFlowControl(
   { inFlight, isApfEnabled }: Config,

@@ -1,52 +1,52 @@
 // Assembles the HTTP handler: the filter chain, followed by resource and non-resource routes.
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Aggregator } from '../../aggregator/aggregator.js';
-import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
-import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
-import type { Config } from '../../flags/config.js';
-import { gateStates } from '../../flags/feature-gates.js';
-import type { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
-import type { RequestContext, Handler, Reply } from '../../../apiserver/http/request-context.js';
-import type { DocumentRequest } from '../../../apiserver/http/response/cached-document.js';
-import { Discovery, servedGroups } from '../../../apiserver/http/endpoints/discovery.js';
-import type { FlowController } from '../../../apiserver/http/flow-control/controller.js';
-import type { HealthChecks } from '../../../apiserver/http/endpoints/healthz.js';
-import { indentBytes, prefersPretty } from '../../../apiserver/http/response/json-body.js';
-import type { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.js';
-import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-documents.js';
-import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.js';
-import { openApiDocuments } from './openapi-documents.js';
-import { rejectUnservedVersions } from './unserved-versions.js';
-import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.js';
-import { versionInfo } from '../../../apiserver/http/endpoints/version.js';
-import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
-import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.js';
-import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.js';
-import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.js';
-import type { IdentifyJoiner } from '../../../apiserver/http/filters/authenticate.js';
-import type { MetricsDeps } from '../../../apiserver/http/metrics/endpoint.js';
-import type { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
-import type { RequestInfo } from '../../../apiserver/http/filters/request-info.js';
-import { ResourceRoutes } from '../../../apiserver/http/endpoints/resource-routes.js';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import type { StoreRouteDeps } from '../../../apiserver/http/endpoints/store-routes.js';
-import type { Timeline } from '../../../apiserver/storage/revision-timeline.js';
-import type { Rest } from '../../../apiserver/rest/rest-request.js';
-import { createRecorderSource } from './console.js';
-import type { HistoricalApiCache } from '../time-travel/historical-api-cache.js';
-import type { KeyAgreement } from '../storage-backend/key-agreement.js';
-import type { Authenticators } from '../auth/authenticators.js';
-import type { MetricSource } from '../../../runtime/metrics/prometheus.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Aggregator } from '../../aggregator/aggregator.ts';
+import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.ts';
+import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.ts';
+import type { Config } from '../../flags/config.ts';
+import { gateStates } from '../../flags/feature-gates.ts';
+import type { AuditLog } from '../../../apiserver/http/audit/audit-log.ts';
+import type { RequestContext, Handler, Reply } from '../../../apiserver/http/request-context.ts';
+import type { DocumentRequest } from '../../../apiserver/http/response/cached-document.ts';
+import { Discovery, servedGroups } from '../../../apiserver/http/endpoints/discovery.ts';
+import type { FlowController } from '../../../apiserver/http/flow-control/controller.ts';
+import type { HealthChecks } from '../../../apiserver/http/endpoints/healthz.ts';
+import { indentBytes, prefersPretty } from '../../../apiserver/http/response/json-body.ts';
+import type { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.ts';
+import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-documents.ts';
+import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.ts';
+import { openApiDocuments } from './openapi-documents.ts';
+import { rejectUnservedVersions } from './unserved-versions.ts';
+import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.ts';
+import { versionInfo } from '../../../apiserver/http/endpoints/version.ts';
+import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.ts';
+import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.ts';
+import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.ts';
+import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.ts';
+import type { IdentifyJoiner } from '../../../apiserver/http/filters/authenticate.ts';
+import type { MetricsDeps } from '../../../apiserver/http/metrics/endpoint.ts';
+import type { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.ts';
+import type { RequestInfo } from '../../../apiserver/http/filters/request-info.ts';
+import { ResourceRoutes } from '../../../apiserver/http/endpoints/resource-routes.ts';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import type { StoreRouteDeps } from '../../../apiserver/http/endpoints/store-routes.ts';
+import type { Timeline } from '../../../apiserver/storage/revision-timeline.ts';
+import type { Rest } from '../../../apiserver/rest/rest-request.ts';
+import { createRecorderSource } from './console.ts';
+import type { HistoricalApiCache } from '../time-travel/historical-api-cache.ts';
+import type { KeyAgreement } from '../storage-backend/key-agreement.ts';
+import type { Authenticators } from '../auth/authenticators.ts';
+import type { MetricSource } from '../../../runtime/metrics/prometheus.ts';
 import {
   prefixEnd,
   type KeyValueStore,
   type FaultInjector,
   type MemberApi,
   type Trace,
-} from '../../../store/index.js';
-import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
+} from '../../../store/index.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
 
-const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.js'));
+const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.ts'));
 
 export interface HandlerDeps extends StoreRouteDeps {
   readonly config: Config;

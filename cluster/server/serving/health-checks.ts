@@ -1,16 +1,16 @@
 // Defines the checks of /livez, /readyz and /healthz. Liveness ignores what a restart would not
 // cure: a lost quorum, a stalled disk, corrupt data and the state of an external etcd.
 import assert from 'node:assert/strict';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import type { Config } from '../../flags/config.js';
-import type { HealthCheck, HealthChecks } from '../../../apiserver/http/endpoints/healthz.js';
-import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { MemberApi } from '../../../store/index.js';
-import type { Log } from '../logger.js';
-import type { KeyAgreement } from '../storage-backend/key-agreement.js';
-import type { OpenStore } from '../storage-backend/types.js';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import type { Config } from '../../flags/config.ts';
+import type { HealthCheck, HealthChecks } from '../../../apiserver/http/endpoints/healthz.ts';
+import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { MemberApi } from '../../../store/index.ts';
+import type { Log } from '../logger.ts';
+import type { KeyAgreement } from '../storage-backend/key-agreement.ts';
+import type { OpenStore } from '../storage-backend/types.ts';
 
 export class ServerState {
   isStopping = false;

@@ -1,9 +1,9 @@
 // Maps a storage key to its resource, because authorization and encryption are defined per
 // resource.
-import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import type { KeyLayout } from '../../../apiserver/storage/keys.js';
-import type { ResourceOfKey } from '../../../console/viewer-permissions.js';
+import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import type { KeyLayout } from '../../../apiserver/storage/keys.ts';
+import type { ResourceOfKey } from '../../../console/viewer-permissions.ts';
 
 /** The mapper returns undefined for keys that hold no object, such as IP allocations. */
 export function createKeyToResource(resources: ResourceRegistry, layout: KeyLayout): ResourceOfKey {

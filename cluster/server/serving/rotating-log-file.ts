@@ -9,9 +9,9 @@ import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
-import { dayMs } from '../../../runtime/time/time-units.js';
-import type { AuditRotation } from '../../flags/audit-flags.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
+import { dayMs } from '../../../runtime/time/time-units.ts';
+import type { AuditRotation } from '../../flags/audit-flags.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
 
 type Chunks = readonly { readonly chunk: Buffer }[];
 

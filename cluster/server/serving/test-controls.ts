@@ -1,28 +1,28 @@
 // Sets up initial objects, the request log and the test controls. Their code is loaded on demand.
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
 import {
   authenticatedGroup,
   mastersGroup,
   type UserInfo,
-} from '../../../apiserver/apimachinery/user-info.js';
-import { UsageError, type Config } from '../../flags/config.js';
-import type { TestHooks } from '../../../apiserver/http/filter-chain.js';
-import { adminName } from '../../../apiserver/pki/pki.js';
-import { localClient } from '../../../apiserver/rest/local-client.js';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import type { RequestLog } from '../../test-controls/request-log.js';
-import type { Rules } from '../../test-controls/rules-file.js';
-import type { TestControls } from '../../test-controls/test-controls.js';
-import { readFlagFile } from '../flag-files.js';
-import { takeResetPoint } from '../../test-controls/reset.js';
-import type { ServerContext } from '../server-context.js';
-import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.js';
+} from '../../../apiserver/apimachinery/user-info.ts';
+import { UsageError, type Config } from '../../flags/config.ts';
+import type { TestHooks } from '../../../apiserver/http/filter-chain.ts';
+import { adminName } from '../../../apiserver/pki/pki.ts';
+import { localClient } from '../../../apiserver/rest/local-client.ts';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import type { RequestLog } from '../../test-controls/request-log.ts';
+import type { Rules } from '../../test-controls/rules-file.ts';
+import type { TestControls } from '../../test-controls/test-controls.ts';
+import { readFlagFile } from '../flag-files.ts';
+import { takeResetPoint } from '../../test-controls/reset.ts';
+import type { ServerContext } from '../server-context.ts';
+import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.ts';
 
 /** Returns a function that starts the log at its first call, and always returns the same log. */
 function lazyRequestLog(deps: ApiDeps, hooks: TestHooks): () => Promise<RequestLog> {
   let started: Promise<RequestLog> | undefined;
   return () =>
-    (started ??= import('../../test-controls/request-log.js').then(({ RequestLog }) => {
+    (started ??= import('../../test-controls/request-log.ts').then(({ RequestLog }) => {
       const log = new RequestLog(deps);
       hooks.onRequest = (context) => {
         log.track(context);
@@ -40,7 +40,7 @@ export async function readTestRules({
 }: Config): Promise<Rules | undefined> {
   const { servesRoutes, rulesFile, watchLagMs: ms } = testControls;
   if (!servesRoutes && rulesFile === undefined && ms === 0) return undefined;
-  const { parseRulesFile } = await import('../../test-controls/rules-file.js');
+  const { parseRulesFile } = await import('../../test-controls/rules-file.ts');
   const rules =
     rulesFile === undefined
       ? noRules
@@ -74,7 +74,7 @@ export async function prepareForTests(
 ): Promise<TestSupport> {
   const options = { onAnyWarning: context.onWarning };
   if (context.initialObjects !== undefined) {
-    const { createInitialObjects } = await import('../initial-objects/initial-objects.js');
+    const { createInitialObjects } = await import('../initial-objects/initial-objects.ts');
     const external = localClient(deps, admin, { ...options, isExternal: true });
     await createInitialObjects(external, context.initialObjects, {
       signal: context.starting,
@@ -102,7 +102,7 @@ async function startTestControls(
 ): Promise<TestControls | undefined> {
   if (testRules === undefined && alwaysHasTestControls !== true) return undefined;
   const requestLog = await startRequestLog();
-  const { TestControls } = await import('../../test-controls/test-controls.js');
+  const { TestControls } = await import('../../test-controls/test-controls.ts');
   const controls = new TestControls({
     api: deps,
     createClient: (user, options) => localClient(deps, user, { ...options, isExternal: true }),
@@ -117,7 +117,7 @@ async function startTestControls(
     },
   });
   if (servesRoutes) {
-    const { createTestControlRoutes } = await import('../../test-controls/routes.js');
+    const { createTestControlRoutes } = await import('../../test-controls/routes.ts');
     hooks.routes = createTestControlRoutes(controls, deps.authorizer, hooks);
   }
   if (testRules !== undefined)

@@ -1,9 +1,9 @@
 // Answers requests for an alpha or beta version that --runtime-config enables by name, but that
 // frontdesk does not serve. With a 404, a test that expects an object to be gone would pass.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { Handler } from '../../../apiserver/http/request-context.js';
-import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import { listEnabledUnstableVersions } from '../../flags/runtime-config.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { Handler } from '../../../apiserver/http/request-context.ts';
+import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import { listEnabledUnstableVersions } from '../../flags/runtime-config.ts';
 
 export function rejectUnservedVersions(
   runtimeConfig: readonly string[],

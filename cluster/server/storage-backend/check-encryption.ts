@@ -1,18 +1,18 @@
 // The checks of a server's encryption configuration at its start, before it writes any object.
 import { hostname } from 'node:os';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import type { Config } from '../../flags/config.js';
-import type { ServerContext } from '../server-context.js';
-import type { StoredCluster } from '../stored-settings.js';
-import { writeAtStart } from './write-at-start.js';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import type { Config } from '../../flags/config.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { StoredCluster } from '../stored-settings.ts';
+import { writeAtStart } from './write-at-start.ts';
 import {
   markEncryption,
   refuseEncryptedData,
   refuseRemovedKey,
   refuseRemovedKeyAtReload,
-} from './encrypted-data.js';
-import { KeyAgreement } from './key-agreement.js';
-import { retryUntilStoreAvailable } from './read-retry-store.js';
+} from './encrypted-data.ts';
+import { KeyAgreement } from './key-agreement.ts';
+import { retryUntilStoreAvailable } from './read-retry-store.ts';
 
 /**
  * Resolves when this server can read what the others write, and they can read what it writes. The

@@ -9,19 +9,19 @@
 import {
   isResourceQuota,
   quotaUsageHook,
-} from '../../../apiserver/admission/plugins/resource-quota/usage-tracker.js';
-import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { allocationHook } from '../../../apiserver/storage/allocations.js';
-import { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
-import type { KeyLayout } from '../../../apiserver/storage/keys.js';
-import { nodePortBitmapHook } from '../../../apiserver/storage/node-port-bitmap.js';
-import { StorageProvider } from '../../../apiserver/storage/storage-provider.js';
-import type { WriteRules } from '../../../apiserver/storage/storage-types.js';
-import type { KeyValueStore } from '../../../store/index.js';
-import type { ServerContext } from '../server-context.js';
-import { createKeyToResource } from '../serving/key-to-resource.js';
-import { HeapGuardStore } from './heap-guard-store.js';
+} from '../../../apiserver/admission/plugins/resource-quota/usage-tracker.ts';
+import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import { allocationHook } from '../../../apiserver/storage/allocations.ts';
+import { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
+import type { KeyLayout } from '../../../apiserver/storage/keys.ts';
+import { nodePortBitmapHook } from '../../../apiserver/storage/node-port-bitmap.ts';
+import { StorageProvider } from '../../../apiserver/storage/storage-provider.ts';
+import type { WriteRules } from '../../../apiserver/storage/storage-types.ts';
+import type { KeyValueStore } from '../../../store/index.ts';
+import type { ServerContext } from '../server-context.ts';
+import { createKeyToResource } from '../serving/key-to-resource.ts';
+import { HeapGuardStore } from './heap-guard-store.ts';
 
 type StorageContext = Pick<ServerContext, 'store' | 'clock' | 'memory'> &
   Partial<

@@ -1,9 +1,9 @@
 // A server must start on a full store, because its operator frees space through the API. The same
 // holds under the CORRUPT alarm, which the operator clears through the etcd API.
-import { isStoreFull } from '../../../apiserver/storage/store-errors.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import { StoreError } from '../../../store/index.js';
-import type { Log } from '../logger.js';
+import { isStoreFull } from '../../../apiserver/storage/store-errors.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import { StoreError } from '../../../store/index.ts';
+import type { Log } from '../logger.ts';
 
 const retryMs = 5_000;
 

@@ -6,18 +6,18 @@
 // marker with its keys' fingerprints, and the store is searched in full only if one of them is gone.
 // Data from kube-apiserver or from an earlier release has no marker. There, a server without the flag
 // checks all Secrets and the first object of each other resource.
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
 import {
   canReadAllWrites,
   hasOnlyIdentity,
   lacksKeyOf,
   type KeySummary,
-} from '../../../apiserver/encryption/key-summary.js';
-import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.js';
-import { loadKind } from '../../../apiserver/storage/cache/initial-list.js';
-import { isEncrypted, isUndecryptable } from '../../../apiserver/storage/decryption-state.js';
-import { listKeySuffixes } from '../../../apiserver/storage/allocations.js';
-import { decodeKey, encodeKey } from '../../../apiserver/storage/keys.js';
+} from '../../../apiserver/encryption/key-summary.ts';
+import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.ts';
+import { loadKind } from '../../../apiserver/storage/cache/initial-list.ts';
+import { isEncrypted, isUndecryptable } from '../../../apiserver/storage/decryption-state.ts';
+import { listKeySuffixes } from '../../../apiserver/storage/allocations.ts';
+import { decodeKey, encodeKey } from '../../../apiserver/storage/keys.ts';
 import {
   BootstrapError,
   prefixEnd,
@@ -25,10 +25,10 @@ import {
   type KeyValue,
   type KeyValueStore,
   type Op,
-} from '../../../store/index.js';
-import { RetryableReloadError } from '../file-watcher.js';
-import { createKeyToResource } from '../serving/key-to-resource.js';
-import type { EncryptionKeys } from './encryption.js';
+} from '../../../store/index.ts';
+import { RetryableReloadError } from '../file-watcher.ts';
+import { createKeyToResource } from '../serving/key-to-resource.ts';
+import type { EncryptionKeys } from './encryption.ts';
 
 type StoreDeps = Pick<ApiDeps, 'store' | 'layout'>;
 

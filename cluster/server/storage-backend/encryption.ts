@@ -1,13 +1,13 @@
 // Sets up encryption at rest from --encryption-provider-config. The code is loaded on demand.
-import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.js';
-import type { KeySummary } from '../../../apiserver/encryption/key-summary.js';
-import type { Config } from '../../flags/config.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { KeyValueStore } from '../../../store/index.js';
-import { RetryableReloadError, watchFiles } from '../file-watcher.js';
-import type { Log } from '../logger.js';
-import { readFlagFileText, flagFileError } from '../flag-files.js';
-import type { KeyAgreement } from './key-agreement.js';
+import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.ts';
+import type { KeySummary } from '../../../apiserver/encryption/key-summary.ts';
+import type { Config } from '../../flags/config.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { KeyValueStore } from '../../../store/index.ts';
+import { RetryableReloadError, watchFiles } from '../file-watcher.ts';
+import type { Log } from '../logger.ts';
+import { readFlagFileText, flagFileError } from '../flag-files.ts';
+import type { KeyAgreement } from './key-agreement.ts';
 
 /** Wraps a store so that values are encrypted on write and decrypted on read. */
 type EncryptionWrapper = (
@@ -57,7 +57,7 @@ export async function openEncryption(
 ): Promise<Encryption | undefined> {
   if (path === undefined) return undefined;
   const { readEncryptionConfig, summarizeEncryptionConfig, EncryptingStore } =
-    await import('../../../apiserver/encryption/index.js');
+    await import('../../../apiserver/encryption/index.ts');
   const flag = 'encryption-provider-config';
   const text = encryptionConfig ?? (await readFlagFileText(flag, path));
   let current = await parseConfig(text).catch((error: unknown) => {
@@ -110,6 +110,6 @@ export async function openEncryption(
 }
 
 async function parseConfig(contents: string) {
-  const { readEncryptionConfig } = await import('../../../apiserver/encryption/index.js');
+  const { readEncryptionConfig } = await import('../../../apiserver/encryption/index.ts');
   return { keys: await readEncryptionConfig(contents), contents };
 }

@@ -2,19 +2,19 @@
 // controllers run on the one that holds the leader lease.
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import type { Config } from '../../flags/config.js';
-import type { EtcdConfig } from '../../flags/etcd-config.js';
-import { startLeaseElection } from '../../../controllers/framework/lease-leader-election.js';
-import { watchEtcdClientTls } from '../certs/etcd-client-tls.js';
-import { findEtcdOutage } from './suspend-watches.js';
-import type { OpenStore, OpenStoreDeps } from './types.js';
+import type { Config } from '../../flags/config.ts';
+import type { EtcdConfig } from '../../flags/etcd-config.ts';
+import { startLeaseElection } from '../../../controllers/framework/lease-leader-election.ts';
+import { watchEtcdClientTls } from '../certs/etcd-client-tls.ts';
+import { findEtcdOutage } from './suspend-watches.ts';
+import type { OpenStore, OpenStoreDeps } from './types.ts';
 import {
   connectEtcd,
   StoreError,
   EtcdUnreachableError,
   type EtcdClientOptions,
-} from '../../../store/index.js';
-import { sleep } from '../../../runtime/time/clock.js';
+} from '../../../store/index.ts';
+import { sleep } from '../../../runtime/time/clock.ts';
 
 /** The time that kube-apiserver waits for etcd at startup. */
 const connectTimeoutMs = 60_000;

@@ -1,6 +1,6 @@
 // Rejects writes that add data while the heap is full. An external etcd has no alarm for that, but
 // the watch caches still hold every object.
-import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
+import { StoreDecorator } from '../../../apiserver/storage/store-decorator.ts';
 import {
   heapFullError,
   onlyUpdates,
@@ -8,8 +8,8 @@ import {
   type KeyValueStore,
   type Txn,
   type TxnResult,
-} from '../../../store/index.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+} from '../../../store/index.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 export class HeapGuardStore extends StoreDecorator {
   readonly #memory: Memory;

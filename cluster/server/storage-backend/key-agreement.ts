@@ -13,16 +13,16 @@
 // decide whose keys apply. A stopped member must not hold up a rotation, though. A server that can
 // read that member's writes deletes its outdated record, and the member is checked when it returns.
 // An external etcd has no list of API servers, so their records have a lease.
-import { serviceUnavailable } from '../../../apiserver/apimachinery/api-error.js';
+import { serviceUnavailable } from '../../../apiserver/apimachinery/api-error.ts';
 import {
   canReadAllWrites,
   canReadWrites,
   findUnreadableWrites,
   type KeySummary,
-} from '../../../apiserver/encryption/key-summary.js';
-import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.js';
-import { decodeKey, encodeKey } from '../../../apiserver/storage/keys.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
+} from '../../../apiserver/encryption/key-summary.ts';
+import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.ts';
+import { decodeKey, encodeKey } from '../../../apiserver/storage/keys.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
 import {
   BootstrapError,
   prefixEnd,
@@ -31,11 +31,11 @@ import {
   type KeyValueStore,
   type MemberApi,
   type PeerSettings,
-} from '../../../store/index.js';
-import type { Log } from '../logger.js';
-import { isAlarmError } from './defer-while-alarmed.js';
-import { isTransientStoreError } from './read-retry-store.js';
-import { keysOfPeer } from './shared-settings.js';
+} from '../../../store/index.ts';
+import type { Log } from '../logger.ts';
+import { isAlarmError } from './defer-while-alarmed.ts';
+import { isTransientStoreError } from './read-retry-store.ts';
+import { keysOfPeer } from './shared-settings.ts';
 
 const pollIntervalMs = 2_000;
 const ttlSeconds = 10;

@@ -2,10 +2,10 @@
 // is no leader for longer, pending and new requests fail immediately with the names of the
 // unreachable members. A pending write that has reached a log may still be committed. Any other is
 // dropped.
-import { NoQuorumError } from '../../../apiserver/storage/store-errors.js';
-import { StoreError, type MemberApi } from '../../../store/index.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { formatMembers } from '../raft-event-messages.js';
+import { NoQuorumError } from '../../../apiserver/storage/store-errors.ts';
+import { StoreError, type MemberApi } from '../../../store/index.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { formatMembers } from '../raft-event-messages.ts';
 
 type Cluster = Pick<MemberApi, 'hasLeader' | 'onLeaderChange' | 'unreachable'>;
 

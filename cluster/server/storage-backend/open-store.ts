@@ -1,16 +1,16 @@
 // Opens the embedded store or connects to an external etcd. This runs early in startup, because the
 // member's lock on the data directory protects another server's files.
 import { resolve } from 'node:path';
-import type { Config } from '../../flags/config.js';
-import { memberOptions } from '../../flags/member-options.js';
-import { raftLeadership } from '../../../controllers/framework/leader-election.js';
-import { FirstCa, loadMemberTls, peersUseClusterCa } from '../certs/member-tls.js';
-import { openEtcdStore } from './external-etcd.js';
-import type { OpenStore, OpenStoreDeps } from './types.js';
-import { NoLeaderTimeout } from './no-leader-timeout.js';
-import { ReadRetryStore } from './read-retry-store.js';
-import { findMemberOutage } from './suspend-watches.js';
-import { openMember, type PeersTls, type Transport } from '../../../store/index.js';
+import type { Config } from '../../flags/config.ts';
+import { memberOptions } from '../../flags/member-options.ts';
+import { raftLeadership } from '../../../controllers/framework/leader-election.ts';
+import { FirstCa, loadMemberTls, peersUseClusterCa } from '../certs/member-tls.ts';
+import { openEtcdStore } from './external-etcd.ts';
+import type { OpenStore, OpenStoreDeps } from './types.ts';
+import { NoLeaderTimeout } from './no-leader-timeout.ts';
+import { ReadRetryStore } from './read-retry-store.ts';
+import { findMemberOutage } from './suspend-watches.ts';
+import { openMember, type PeersTls, type Transport } from '../../../store/index.ts';
 
 export async function openStore(config: Config, deps: OpenStoreDeps): Promise<OpenStore> {
   const { host, clock, random, signal, log, trace, onClusterEvent, faultInjector } = deps;

@@ -1,17 +1,17 @@
 // Opens the gRPC transport between members, with TLS for https peer URLs.
 import { join } from 'node:path';
-import type { MemberConfig } from '../../flags/member-config.js';
-import { isSecure } from '../../flags/parser/url-parsers.js';
-import { openPeers, type PeersTls, type PeerTls, type Transport } from '../../../store/index.js';
-import type { ListenerTls } from '../../../runtime/net/listen.js';
+import type { MemberConfig } from '../../flags/member-config.ts';
+import { isSecure } from '../../flags/parser/url-parsers.ts';
+import { openPeers, type PeersTls, type PeerTls, type Transport } from '../../../store/index.ts';
+import type { ListenerTls } from '../../../runtime/net/listen.ts';
 import {
   readKeyPair,
   readListenerTls,
   tlsMaterial,
   type TlsRequest,
-} from '../certs/listener-tls.js';
-import { findUncoveredHosts } from '../certs/peer-verification.js';
-import { watchTlsFiles, type TlsReloadDeps } from '../certs/reload-listener-tls.js';
+} from '../certs/listener-tls.ts';
+import { findUncoveredHosts } from '../certs/peer-verification.ts';
+import { watchTlsFiles, type TlsReloadDeps } from '../certs/reload-listener-tls.ts';
 
 export interface TransportDeps extends TlsReloadDeps {
   /** Replaces the files of the flags, and the self-signed certificate of etcd's --peer-auto-tls. */

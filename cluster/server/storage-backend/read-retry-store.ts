@@ -1,9 +1,9 @@
 // Retries reads that fail because the leader changed, as etcd's client does. Writes are not
 // retried, because a failed write may have been committed. Startup steps are idempotent, so they
 // are retried as a whole.
-import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
-import { WatchesSuspendedError } from '../../../apiserver/storage/store-errors.js';
-import type { NoLeaderTimeout } from './no-leader-timeout.js';
+import { StoreDecorator } from '../../../apiserver/storage/store-decorator.ts';
+import { WatchesSuspendedError } from '../../../apiserver/storage/store-errors.ts';
+import type { NoLeaderTimeout } from './no-leader-timeout.ts';
 import {
   StoreError,
   abortSignalKey,
@@ -14,8 +14,8 @@ import {
   type StoreErrorCode,
   type Txn,
   type TxnResult,
-} from '../../../store/index.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
+} from '../../../store/index.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
 
 const maxAttempts = 5;
 const retryDelayMs = 200;

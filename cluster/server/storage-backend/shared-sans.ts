@@ -1,10 +1,10 @@
 // Compares the members' --tls-san. A load balancer's name must be in every member's certificate,
 // but a member's own names need not be in the others'.
 import { hostname } from 'node:os';
-import { servingSans } from '../../../apiserver/pki/serving-sans.js';
-import type { SettingDifference } from '../../../store/index.js';
-import type { Config } from '../../flags/config.js';
-import { hostAndPort, isSocketFile } from '../../flags/parser/url-parsers.js';
+import { servingSans } from '../../../apiserver/pki/serving-sans.ts';
+import type { SettingDifference } from '../../../store/index.ts';
+import type { Config } from '../../flags/config.ts';
+import { hostAndPort, isSocketFile } from '../../flags/parser/url-parsers.ts';
 
 export interface MemberSans {
   /** The values of --tls-san that are not recognizably this member's own. */

@@ -1,10 +1,10 @@
 // The settings that a member publishes to its peers, and their comparison. flags/flag-classes.ts
 // says which flags must agree and which should.
-import { compareKeys, type KeySummary } from '../../../apiserver/encryption/key-summary.js';
-import type { PublishedSettings, SettingDifference, SharedSettings } from '../../../store/index.js';
-import type { Config } from '../../flags/config.js';
-import { flagClasses } from '../../flags/flag-classes.js';
-import { compareSans, describeSans, type MemberSans } from './shared-sans.js';
+import { compareKeys, type KeySummary } from '../../../apiserver/encryption/key-summary.ts';
+import type { PublishedSettings, SettingDifference, SharedSettings } from '../../../store/index.ts';
+import type { Config } from '../../flags/config.ts';
+import { flagClasses } from '../../flags/flag-classes.ts';
+import { compareSans, describeSans, type MemberSans } from './shared-sans.ts';
 
 interface EncryptionKeys {
   readonly summarize: () => KeySummary;

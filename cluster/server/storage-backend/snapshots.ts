@@ -6,13 +6,13 @@ import {
   readFileIfExists,
   readPair,
   type Pki,
-} from '../../../apiserver/pki/pki.js';
-import { sealKeys, type ServerKeys } from '../../../apiserver/pki/recovery-key.js';
-import { readRecoveryKey } from '../../../apiserver/storage/recovery-key-record.js';
-import { sleep } from '../../../runtime/time/clock.js';
-import { recoveryKeyRecordKey } from '../../../store/index.js';
-import type { Config } from '../../flags/config.js';
-import type { ServerContext } from '../server-context.js';
+} from '../../../apiserver/pki/pki.ts';
+import { sealKeys, type ServerKeys } from '../../../apiserver/pki/recovery-key.ts';
+import { readRecoveryKey } from '../../../apiserver/storage/recovery-key-record.ts';
+import { sleep } from '../../../runtime/time/clock.ts';
+import { recoveryKeyRecordKey } from '../../../store/index.ts';
+import type { Config } from '../../flags/config.ts';
+import type { ServerContext } from '../server-context.ts';
 
 /** Clients connect as soon as the server is ready, and the first snapshot must not delay them. */
 const startDelayMs = 1000;

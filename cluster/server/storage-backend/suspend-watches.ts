@@ -5,14 +5,14 @@
 //
 // Unlike there, the caches keep their objects. Authentication and RBAC read them, and must work
 // while an operator examines the outage. They catch up when the store does.
-import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import { StoreError, type KeyValueStore, type MemberApi } from '../../../store/index.js';
-import type { Log } from '../logger.js';
-import type { NoLeaderTimeout } from './no-leader-timeout.js';
-import { isTransientStoreError } from './read-retry-store.js';
-import type { FindOutage, Outage } from './types.js';
+import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { StoreError, type KeyValueStore, type MemberApi } from '../../../store/index.ts';
+import type { Log } from '../logger.ts';
+import type { NoLeaderTimeout } from './no-leader-timeout.ts';
+import { isTransientStoreError } from './read-retry-store.ts';
+import type { FindOutage, Outage } from './types.ts';
 
 const checkIntervalMs = 2_000;
 /** /readyz fails from the start of an outage, so a load balancer has this long to drop the server. */

@@ -1,10 +1,10 @@
 // Types shared by the embedded and external storage backends.
-import type { Leadership } from '../../../controllers/framework/leader-election.js';
-import type { ReloadDeps } from '../file-watcher.js';
-import type { ServerJoinTarget } from '../certs/join-credentials.js';
-import type { Log } from '../logger.js';
-import type { ServerHost } from '../server-host.js';
-import type { Clock } from '../../../runtime/time/clock.js';
+import type { Leadership } from '../../../controllers/framework/leader-election.ts';
+import type { ReloadDeps } from '../file-watcher.ts';
+import type { ServerJoinTarget } from '../certs/join-credentials.ts';
+import type { Log } from '../logger.ts';
+import type { ServerHost } from '../server-host.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
 import type {
   ClusterEvent,
   KeyValueStore,
@@ -13,9 +13,9 @@ import type {
   MemberApi,
   SharedSettings,
   Tracer,
-} from '../../../store/index.js';
-import type { NoLeaderTimeout } from './no-leader-timeout.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+} from '../../../store/index.ts';
+import type { NoLeaderTimeout } from './no-leader-timeout.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 /** A condition in which the store's changes do not reach this server. */
 export interface Outage {

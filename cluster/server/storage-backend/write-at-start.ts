@@ -1,7 +1,7 @@
 // The writes that a server makes while it starts.
-import type { ServerContext } from '../server-context.js';
-import { deferWhileAlarmed } from './defer-while-alarmed.js';
-import { retryUntilStoreAvailable } from './read-retry-store.js';
+import type { ServerContext } from '../server-context.ts';
+import { deferWhileAlarmed } from './defer-while-alarmed.ts';
+import { retryUntilStoreAvailable } from './read-retry-store.ts';
 
 /** Runs a step of the start that writes. It waits for a quorum, but not for the end of an alarm. */
 export function writeAtStart(

@@ -1,31 +1,31 @@
 // Serves a backup as a read-only API. Unlike cluster/server/server.ts it seeds no objects, starts no
 // controllers and keeps its certificates in memory. It opens no outgoing connections.
-import { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
-import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
-import { alwaysLeading } from '../../../controllers/framework/leader-election.js';
-import { parseFlags, type Config } from '../../flags/config.js';
-import { servingSans } from '../../../apiserver/pki/serving-sans.js';
-import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
-import { openPki } from '../../../apiserver/pki/pki.js';
-import { detectLayout } from '../../../apiserver/storage/detect-layout.js';
-import { Timeline } from '../../../apiserver/storage/revision-timeline.js';
-import { systemClock, systemTimeMs } from '../../../runtime/time/clock.js';
-import { Trace, type KeyValueStore } from '../../../store/index.js';
-import { loadAdmissionSetup } from '../admission/enabled-plugins.js';
-import { createApi, type AccessControl } from '../create-api.js';
-import type { ServerContext } from '../server-context.js';
-import { nodeHost } from '../server-host.js';
-import { ShutdownStack } from '../shutdown-stack.js';
-import type { Log } from '../logger.js';
-import { openConsole } from '../serving/console.js';
-import { serveApi } from '../serving/serve-api.js';
-import { openEncryption } from '../storage-backend/encryption.js';
-import { openAuthorizers } from '../auth/authorizers.js';
-import { readCredentials } from '../certs/credential-files.js';
-import { createAuthenticators } from '../auth/authenticators.js';
-import { FixedRevisionStore } from './fixed-revision-store.js';
-import { Memory } from '../../../runtime/memory/memory.js';
+import { Authenticator } from '../../../apiserver/auth/authentication/authenticator.ts';
+import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import { serveCrds } from '../../../apiserver/crd/crd-serving.ts';
+import { alwaysLeading } from '../../../controllers/framework/leader-election.ts';
+import { parseFlags, type Config } from '../../flags/config.ts';
+import { servingSans } from '../../../apiserver/pki/serving-sans.ts';
+import { adminUserName, formatKubeconfig } from '../../../apiserver/pki/kubeconfig.ts';
+import { openPki } from '../../../apiserver/pki/pki.ts';
+import { detectLayout } from '../../../apiserver/storage/detect-layout.ts';
+import { Timeline } from '../../../apiserver/storage/revision-timeline.ts';
+import { systemClock, systemTimeMs } from '../../../runtime/time/clock.ts';
+import { Trace, type KeyValueStore } from '../../../store/index.ts';
+import { loadAdmissionSetup } from '../admission/enabled-plugins.ts';
+import { createApi, type AccessControl } from '../create-api.ts';
+import type { ServerContext } from '../server-context.ts';
+import { nodeHost } from '../server-host.ts';
+import { ShutdownStack } from '../shutdown-stack.ts';
+import type { Log } from '../logger.ts';
+import { openConsole } from '../serving/console.ts';
+import { serveApi } from '../serving/serve-api.ts';
+import { openEncryption } from '../storage-backend/encryption.ts';
+import { openAuthorizers } from '../auth/authorizers.ts';
+import { readCredentials } from '../certs/credential-files.ts';
+import { createAuthenticators } from '../auth/authenticators.ts';
+import { FixedRevisionStore } from './fixed-revision-store.ts';
+import { Memory } from '../../../runtime/memory/memory.ts';
 
 export interface BackupServerOptions {
   /** 0 selects a free port. */

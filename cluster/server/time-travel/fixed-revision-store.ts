@@ -10,7 +10,7 @@ import {
   type StoreStatus,
   type WatchBatch,
   type WatchQuery,
-} from '../../../store/index.js';
+} from '../../../store/index.ts';
 
 export class FixedRevisionStore implements KeyValueStore {
   readonly currentRevision: Revision;

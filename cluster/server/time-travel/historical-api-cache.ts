@@ -6,19 +6,19 @@ import {
   gone,
   tooManyRequests,
   type ApiError,
-} from '../../../apiserver/apimachinery/api-error.js';
-import { isMaster } from '../../../apiserver/apimachinery/user-info.js';
-import { mapStoreErrors } from '../../../apiserver/storage/store-errors.js';
-import type { RequestContext, Handler, Reply } from '../../../apiserver/http/request-context.js';
-import { StoreError, type KeyValueStore } from '../../../store/index.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { FixedRevisionStore } from './fixed-revision-store.js';
+} from '../../../apiserver/apimachinery/api-error.ts';
+import { isMaster } from '../../../apiserver/apimachinery/user-info.ts';
+import { mapStoreErrors } from '../../../apiserver/storage/store-errors.ts';
+import type { RequestContext, Handler, Reply } from '../../../apiserver/http/request-context.ts';
+import { StoreError, type KeyValueStore } from '../../../store/index.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { FixedRevisionStore } from './fixed-revision-store.ts';
 import { setMaxListeners } from 'node:events';
-import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
-import type { Config } from '../../flags/config.js';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import { createApi, type AccessControl } from '../create-api.js';
-import type { ServerContext } from '../server-context.js';
+import { serveCrds } from '../../../apiserver/crd/crd-serving.ts';
+import type { Config } from '../../flags/config.ts';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import { createApi, type AccessControl } from '../create-api.ts';
+import type { ServerContext } from '../server-context.ts';
 
 const maxCached = 3;
 /** Includes evicted entries that still have requests in flight. */

@@ -1,6 +1,6 @@
 // The lab opens on this experiment, so its texts explain each term where they first use it.
-import { experimentTitles } from '../../lessons/experiment-titles.js';
-import { emptyLogs, type Experiment } from './experiment.js';
+import { experimentTitles } from '../../lessons/experiment-titles.ts';
+import { emptyLogs, type Experiment } from './experiment.ts';
 
 export const firstElection: Experiment = {
   name: 'election',

@@ -1,5 +1,5 @@
-import { experimentTitles } from '../../lessons/experiment-titles.js';
-import { election, emptyLogs, type Experiment } from './experiment.js';
+import { experimentTitles } from '../../lessons/experiment-titles.ts';
+import { election, emptyLogs, type Experiment } from './experiment.ts';
 
 export const emptyEntry: Experiment = {
   name: 'empty-entry',

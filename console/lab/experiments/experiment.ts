@@ -1,5 +1,5 @@
 // The format of an experiment: a transcript of the commands in lab.ts, divided into steps.
-import type { Prediction } from '../../lessons/lesson.js';
+import type { Prediction } from '../../lessons/lesson.ts';
 
 export interface Experiment {
   /** The name in a link. */

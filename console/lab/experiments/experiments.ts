@@ -1,11 +1,11 @@
 // The lab's experiments, in the order of its menu.
-import { firstElection } from './election.js';
-import { emptyEntry } from './empty-entry.js';
-import { emptyLogs, type Experiment } from './experiment.js';
-import { figure7 } from './figure-7.js';
-import { figure8 } from './figure-8.js';
-import { partition } from './partition.js';
-import { splitVote } from './split-vote.js';
+import { firstElection } from './election.ts';
+import { emptyEntry } from './empty-entry.ts';
+import { emptyLogs, type Experiment } from './experiment.ts';
+import { figure7 } from './figure-7.ts';
+import { figure8 } from './figure-8.ts';
+import { partition } from './partition.ts';
+import { splitVote } from './split-vote.ts';
 
 const withoutScript = (memberCount: number): Experiment => ({
   name: String(memberCount),

@@ -1,5 +1,5 @@
-import { experimentTitles } from '../../lessons/experiment-titles.js';
-import { election, type Experiment } from './experiment.js';
+import { experimentTitles } from '../../lessons/experiment-titles.ts';
+import { election, type Experiment } from './experiment.ts';
 
 export const figure7: Experiment = {
   name: 'figure-7',

@@ -1,7 +1,7 @@
 // Each leader's empty entry plays the paper's entry of that term. The empty entry of term 2 comes
 // before the write, so it plays entry 1, and all indexes are those of the paper.
-import { experimentTitles } from '../../lessons/experiment-titles.js';
-import { election, emptyLogs, type Experiment } from './experiment.js';
+import { experimentTitles } from '../../lessons/experiment-titles.ts';
+import { election, emptyLogs, type Experiment } from './experiment.ts';
 
 /** The number of the step that ends at stage (c), from which all endings continue. */
 const stageC = 6;

@@ -1,5 +1,5 @@
-import { experimentTitles } from '../../lessons/experiment-titles.js';
-import { emptyLogs, type Experiment } from './experiment.js';
+import { experimentTitles } from '../../lessons/experiment-titles.ts';
+import { emptyLogs, type Experiment } from './experiment.ts';
 
 /** The timer of S2 is the shortest, and runs out with the seventh heartbeat that it misses. */
 const missedHeartbeats = Array.from({ length: 7 }, () => ['wait', 'deliver']).flat();

@@ -1,5 +1,5 @@
-import { experimentTitles } from '../../lessons/experiment-titles.js';
-import { emptyLogs, type Experiment } from './experiment.js';
+import { experimentTitles } from '../../lessons/experiment-titles.ts';
+import { emptyLogs, type Experiment } from './experiment.ts';
 
 export const splitVote: Experiment = {
   name: 'split-vote',

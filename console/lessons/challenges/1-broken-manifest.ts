@@ -1,4 +1,4 @@
-import type { Challenge, ObjectRef, Requirement } from './challenge.js';
+import type { Challenge, ObjectRef, Requirement } from './challenge.ts';
 
 const pod: ObjectRef = { plural: 'pods', namespace: 'default', name: 'kiosk' };
 

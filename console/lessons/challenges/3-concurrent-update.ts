@@ -1,4 +1,4 @@
-import { configMap, type Challenge, type Counter } from './challenge.js';
+import { configMap, type Challenge, type Counter } from './challenge.ts';
 
 const object = configMap('tickets');
 const counter: Counter = { object, entry: 'sold', manager: 'box-office' };

@@ -1,4 +1,4 @@
-import { configMap, type Challenge, type ObjectRef } from './challenge.js';
+import { configMap, type Challenge, type ObjectRef } from './challenge.ts';
 
 const billing: ObjectRef = { plural: 'namespaces', name: 'billing' };
 const invoices = configMap('invoices', billing.name);

@@ -1,4 +1,4 @@
-import { configMap, type Challenge } from './challenge.js';
+import { configMap, type Challenge } from './challenge.ts';
 
 const [archive, allClear] = [configMap('archive'), configMap('all-clear')];
 

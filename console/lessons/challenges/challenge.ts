@@ -1,7 +1,7 @@
 // The challenge format. A challenge is data: a situation to set up, and the requirements of a
 // solution. They describe the cluster and its requests, so any commands that meet them count.
-import type { ControlCommand } from '../../events.js';
-import type { Lesson } from '../lesson.js';
+import type { ControlCommand } from '../../events.ts';
+import type { Lesson } from '../lesson.ts';
 
 export interface Challenge extends Pick<
   Lesson,

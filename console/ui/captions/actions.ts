@@ -1,9 +1,9 @@
 // Captions for the columns of the controller view: a write, its user and its cause.
-import type { EventStore } from '../state/event-store.js';
-import type { ActionView } from '../view-model/controller-chart.js';
-import { formatDuration, kindOf, nameInKey, resourceInKey } from './format.js';
-import type { KeyRevision } from '../view-model/writers.js';
-import type { Caption } from './detail-panel.js';
+import type { EventStore } from '../state/event-store.ts';
+import type { ActionView } from '../view-model/controller-chart.ts';
+import { formatDuration, kindOf, nameInKey, resourceInKey } from './format.ts';
+import type { KeyRevision } from '../view-model/writers.ts';
+import type { Caption } from './detail-panel.ts';
 
 const describeKey = (key: string): string => `${kindOf(resourceInKey(key))} \`${nameInKey(key)}\``;
 

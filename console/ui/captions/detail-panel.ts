@@ -1,13 +1,13 @@
 // Builds the detail panel below a caption as columns of text lines: a request, a YAML diff, a
 // transaction or disk timings.
-import { formatBytes } from '../../../runtime/text/format-bytes.js';
-import type { FieldChange } from '../../events.js';
-import { formatDuration, shortKey } from './format.js';
-import type { RequestRecord } from '../state/records.js';
-import { formatRequestLine } from './requests.js';
-import type { EventStore } from '../state/event-store.js';
-import type { CaptionCue } from '../playback/schedule.js';
-import type { Frame } from '../view-model/frame.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.ts';
+import type { FieldChange } from '../../events.ts';
+import { formatDuration, shortKey } from './format.ts';
+import type { RequestRecord } from '../state/records.ts';
+import { formatRequestLine } from './requests.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { CaptionCue } from '../playback/schedule.ts';
+import type { Frame } from '../view-model/frame.ts';
 
 export interface RequestContext {
   readonly eventStore: EventStore;

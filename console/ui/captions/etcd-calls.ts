@@ -1,6 +1,6 @@
 // Captions for a call to the etcd API. Its way through the Raft log is that of any other write.
-import { revisionOf } from '../state/entry-revisions.js';
-import type { RequestRecord } from '../state/records.js';
+import { revisionOf } from '../state/entry-revisions.ts';
+import type { RequestRecord } from '../state/records.ts';
 import {
   errorLine,
   httpPanel,
@@ -8,9 +8,9 @@ import {
   plain,
   type Caption,
   type RequestContext,
-} from './detail-panel.js';
-import { requestCaptions } from './request-events.js';
-import { isWrite, subjectOf } from './requests.js';
+} from './detail-panel.ts';
+import { requestCaptions } from './request-events.ts';
+import { isWrite, subjectOf } from './requests.ts';
 
 const maxListedKeys = 3;
 

@@ -1,5 +1,5 @@
 // Formats kinds, durations and sizes for captions, and classifies keys.
-import { inflect } from '../../../runtime/text/pluralize.js';
+import { inflect } from '../../../runtime/text/pluralize.ts';
 
 const kindByResource: Readonly<Record<string, string>> = {
   configmaps: 'ConfigMap',

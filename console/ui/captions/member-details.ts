@@ -1,15 +1,15 @@
 // The caption of a selected member. Its variables have the names of the Raft paper's Figure 2.
-import type { MemberRaftState } from '../../events.js';
-import { currentOf } from '../playback/schedule.js';
-import type { Frame, PlaybackData } from '../view-model/frame.js';
+import type { MemberRaftState } from '../../events.ts';
+import { currentOf } from '../playback/schedule.ts';
+import type { Frame, PlaybackData } from '../view-model/frame.ts';
 import {
   describeMembership,
   isResponsive,
   leaderOf,
   type MemberView,
-} from '../view-model/members.js';
-import { plain, type Caption } from './detail-panel.js';
-import { formatDuration } from './format.js';
+} from '../view-model/members.ts';
+import { plain, type Caption } from './detail-panel.ts';
+import { formatDuration } from './format.ts';
 
 function describeRole(
   role: MemberRaftState['role'] | undefined,

@@ -1,9 +1,9 @@
 // Captions for events that belong to no request: faults, elections, maintenance and high load.
-import { formatBytes } from '../../../runtime/text/format-bytes.js';
-import type { StorageAction } from '../../events.js';
-import type { Frame } from '../view-model/frame.js';
-import type { EventStore } from '../state/event-store.js';
-import type { CaptionCue, Scene } from '../playback/schedule.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.ts';
+import type { StorageAction } from '../../events.ts';
+import type { Frame } from '../view-model/frame.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { CaptionCue, Scene } from '../playback/schedule.ts';
 import {
   dim,
   errorLine,
@@ -11,7 +11,7 @@ import {
   plain,
   type Caption,
   type DetailPanel,
-} from './detail-panel.js';
+} from './detail-panel.ts';
 import {
   describeAvailability,
   describeMembership,
@@ -20,10 +20,10 @@ import {
   countVoters,
   quorumSize,
   type MemberView,
-} from '../view-model/members.js';
-import { numberWord, pluralize } from './format.js';
-import { memberStateAt } from '../state/records.js';
-import { latestAt } from '../state/monotonic-series.js';
+} from '../view-model/members.ts';
+import { numberWord, pluralize } from './format.ts';
+import { memberStateAt } from '../state/records.ts';
+import { latestAt } from '../state/monotonic-series.ts';
 
 interface MemberContext extends Frame {
   readonly eventStore: EventStore;

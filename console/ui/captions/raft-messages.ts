@@ -1,15 +1,15 @@
 // The words for a message of the Raft view: the label on its arrow, and the caption that shows its
 // fields under the names of the Raft paper's figure 2 and says why it was accepted or refused.
-import type { MessageFields } from '../../events.js';
-import { clientName, type Flight } from '../playback/raft-steps.js';
+import type { MessageFields } from '../../events.ts';
+import { clientName, type Flight } from '../playback/raft-steps.ts';
 import {
   formatEntries,
   formatRange,
   lastIndexOf,
   lastTermOf,
   termAt,
-} from '../view-model/raft-log.js';
-import { largePanel, plain, type Caption } from './detail-panel.js';
+} from '../view-model/raft-log.ts';
+import { largePanel, plain, type Caption } from './detail-panel.ts';
 
 type Append = MessageFields & { type: 'append' };
 

@@ -1,5 +1,5 @@
 // Captions for rejected requests, with the reason and the error that the client prints.
-import { errorLine, httpPanel, type Caption, type RequestContext } from './detail-panel.js';
+import { errorLine, httpPanel, type Caption, type RequestContext } from './detail-panel.ts';
 import {
   describeObject,
   formatLatency,
@@ -8,12 +8,12 @@ import {
   keyOfRequest,
   requesterName,
   subjectOf,
-} from './requests.js';
+} from './requests.ts';
 import {
   isMissingNamespace,
   isRejectedByStore,
   isUnknownResource,
-} from '../playback/rejection-stage.js';
+} from '../playback/rejection-stage.ts';
 import {
   countReachable,
   describeAvailability,
@@ -22,7 +22,7 @@ import {
   countVoters,
   describeVoters,
   quorumSize,
-} from '../view-model/members.js';
+} from '../view-model/members.ts';
 
 export function rejectionCaption(context: RequestContext): Caption {
   const { request } = context;

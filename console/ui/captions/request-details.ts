@@ -1,13 +1,13 @@
 // The details of a selected request: its command, HTTP call, defaulted fields, transaction, log
 // entry, notified watchers and timings.
-import { revisionOf } from '../state/entry-revisions.js';
-import { requestStages, type RequestStage } from '../../events.js';
-import { dim, formatDefaults, plain, transactionPanel, type PanelLine } from './detail-panel.js';
-import type { EventStore } from '../state/event-store.js';
-import { formatDuration } from './format.js';
-import type { RequestRecord, RevisionRecord } from '../state/records.js';
-import type { SelectionCaption } from './selection.js';
-import { formatLatency, formatRequestLine, formatStatusLine, requesterName } from './requests.js';
+import { revisionOf } from '../state/entry-revisions.ts';
+import { requestStages, type RequestStage } from '../../events.ts';
+import { dim, formatDefaults, plain, transactionPanel, type PanelLine } from './detail-panel.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { formatDuration } from './format.ts';
+import type { RequestRecord, RevisionRecord } from '../state/records.ts';
+import type { SelectionCaption } from './selection.ts';
+import { formatLatency, formatRequestLine, formatStatusLine, requesterName } from './requests.ts';
 
 const stageLabels: Readonly<Record<RequestStage, string>> = {
   client: 'received',

@@ -1,7 +1,7 @@
 // Captions for each stage of a request, from the command to the response.
-import type { Scene } from '../playback/schedule.js';
-import type { Frame } from '../view-model/frame.js';
-import type { RequestRecord } from '../state/records.js';
+import type { Scene } from '../playback/schedule.ts';
+import type { Frame } from '../view-model/frame.ts';
+import type { RequestRecord } from '../state/records.ts';
 import {
   added,
   columnsPanel,
@@ -15,7 +15,7 @@ import {
   transactionPanel,
   type Caption,
   type RequestContext,
-} from './detail-panel.js';
+} from './detail-panel.ts';
 import {
   describeObject,
   formatLatency,
@@ -24,13 +24,13 @@ import {
   keyOfRequest,
   requesterName,
   subjectOf,
-} from './requests.js';
-import { rejectionCaption } from './rejections.js';
-import { kindOf, numberWord, pluralize } from './format.js';
-import { leaderOf, countVoters, describeVoters, quorumSize } from '../view-model/members.js';
-import { breakpointAt } from '../view-model/request-position.js';
-import { revisionOf } from '../state/entry-revisions.js';
-import { breakpointNames } from '../../events.js';
+} from './requests.ts';
+import { rejectionCaption } from './rejections.ts';
+import { kindOf, numberWord, pluralize } from './format.ts';
+import { leaderOf, countVoters, describeVoters, quorumSize } from '../view-model/members.ts';
+import { breakpointAt } from '../view-model/request-position.ts';
+import { revisionOf } from '../state/entry-revisions.ts';
+import { breakpointNames } from '../../events.ts';
 
 /** A caption without a panel shows the HTTP request. */
 export const requestCaptions: Partial<Record<Scene, (context: RequestContext) => Caption>> = {

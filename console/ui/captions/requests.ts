@@ -1,6 +1,6 @@
 // Classifies and describes requests as the server saw them. It does not know the user's command.
-import type { RequestRecord } from '../state/records.js';
-import { capitalize, formatDuration, kindOf, nameInKey } from './format.js';
+import type { RequestRecord } from '../state/records.ts';
+import { capitalize, formatDuration, kindOf, nameInKey } from './format.ts';
 
 const interactiveClients = new Set([
   'kubectl',

@@ -1,16 +1,16 @@
 // Selects the caption for a frame. Captions use short, plain English, with real names, keys,
 // revisions and times.
-import { formatAtCommand, shells } from '../../../runtime/shell/shells.js';
-import { describeAction } from '../view-model/controller-chart.js';
-import { actionCaption } from './actions.js';
-import { dim, httpPanel, largePanel, plain, type Caption } from './detail-panel.js';
-import { etcdCallCaptions } from './etcd-calls.js';
-import type { EventStore } from '../state/event-store.js';
-import { pluralize } from './format.js';
-import type { Frame } from '../view-model/frame.js';
-import { logPanel, memberCaptions, storeCaptions } from './member-events.js';
-import { requestCaptions } from './request-events.js';
-import type { Hello } from '../../api-types.js';
+import { formatAtCommand, shells } from '../../../runtime/shell/shells.ts';
+import { describeAction } from '../view-model/controller-chart.ts';
+import { actionCaption } from './actions.ts';
+import { dim, httpPanel, largePanel, plain, type Caption } from './detail-panel.ts';
+import { etcdCallCaptions } from './etcd-calls.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { pluralize } from './format.ts';
+import type { Frame } from '../view-model/frame.ts';
+import { logPanel, memberCaptions, storeCaptions } from './member-events.ts';
+import { requestCaptions } from './request-events.ts';
+import type { Hello } from '../../api-types.ts';
 
 const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hello';
 

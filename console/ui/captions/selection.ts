@@ -1,9 +1,9 @@
 // Captions for a selected item: a change, a key, a column, a table or the keyboard help.
 // Long content goes into a details sheet.
-import { alignColumns } from '../../../runtime/text/columns.js';
-import { formatBytes } from '../../../runtime/text/format-bytes.js';
-import { shellQuote } from '../../../runtime/shell/shell-quote.js';
-import type { SourcedLine } from '../../events.js';
+import { alignColumns } from '../../../runtime/text/columns.ts';
+import { formatBytes } from '../../../runtime/text/format-bytes.ts';
+import { shellQuote } from '../../../runtime/shell/shell-quote.ts';
+import type { SourcedLine } from '../../events.ts';
 import {
   added,
   columnsPanel,
@@ -13,15 +13,15 @@ import {
   plain,
   type Caption,
   type PanelLine,
-} from './detail-panel.js';
-import type { EventStore } from '../state/event-store.js';
-import { nameInKey, pluralize, shortKey } from './format.js';
-import { describeChange } from './actions.js';
-import type { Column, KeyState } from '../state/records.js';
-import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.js';
-import { causeOf, writerOf } from '../view-model/writers.js';
-import { formatRequestLine } from './requests.js';
-import type { Flight } from '../playback/raft-steps.js';
+} from './detail-panel.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { nameInKey, pluralize, shortKey } from './format.ts';
+import { describeChange } from './actions.ts';
+import type { Column, KeyState } from '../state/records.ts';
+import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.ts';
+import { causeOf, writerOf } from '../view-model/writers.ts';
+import { formatRequestLine } from './requests.ts';
+import type { Flight } from '../playback/raft-steps.ts';
 
 export type SelectedItem =
   | { readonly type: 'change'; readonly key: string; readonly revision: number }

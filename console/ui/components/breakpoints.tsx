@@ -1,11 +1,11 @@
 // The write breakpoints and their controls. A breakpoint is unset, armed for the next write, or
 // holding a paused write.
-import { breakpointNames, breakpoints, type Breakpoint } from '../../events.js';
-import type { AppState } from '../state/app-state.js';
-import type { TimelineContext } from './context.js';
-import { breakpointAt } from '../view-model/request-position.js';
-import { clientNameOf } from '../captions/requests.js';
-import { widthOf } from './labels.js';
+import { breakpointNames, breakpoints, type Breakpoint } from '../../events.ts';
+import type { AppState } from '../state/app-state.tsx';
+import type { TimelineContext } from './context.tsx';
+import { breakpointAt } from '../view-model/request-position.ts';
+import { clientNameOf } from '../captions/requests.ts';
+import { widthOf } from './labels.tsx';
 
 export interface BreakpointState {
   readonly breakpoint: Breakpoint;

@@ -1,14 +1,14 @@
 // The caption area: a headline, an explanation and a detail panel. Selections and the key browser
 // use the same area.
-import type { AppState } from '../state/app-state.js';
-import type { DetailPanel } from '../captions/detail-panel.js';
-import { actionCaption } from '../captions/actions.js';
-import { FaultButtons } from './fault-buttons.js';
-import { pluralize } from '../captions/format.js';
-import { detailsError, getKeyDetails, getTable, useKeyDetails } from '../state/use-key-details.js';
-import { computeFlowLayout } from '../view-model/flow-layout.js';
-import { DetailsSheet, Lines } from './details-sheet.js';
-import { historyCaption, selectCaption } from '../captions/select-caption.js';
+import type { AppState } from '../state/app-state.tsx';
+import type { DetailPanel } from '../captions/detail-panel.ts';
+import { actionCaption } from '../captions/actions.ts';
+import { FaultButtons } from './fault-buttons.tsx';
+import { pluralize } from '../captions/format.ts';
+import { detailsError, getKeyDetails, getTable, useKeyDetails } from '../state/use-key-details.tsx';
+import { computeFlowLayout } from '../view-model/flow-layout.ts';
+import { DetailsSheet, Lines } from './details-sheet.tsx';
+import { historyCaption, selectCaption } from '../captions/select-caption.ts';
 import {
   changeCaption,
   columnCaption,
@@ -16,15 +16,15 @@ import {
   keyCaption,
   tableCaption,
   type SelectionCaption,
-} from '../captions/selection.js';
-import { memberCaption } from '../captions/member-details.js';
-import { embedder } from '../state/embedder.js';
-import { requestCaption } from '../captions/request-details.js';
-import { messageCaption } from '../captions/raft-messages.js';
-import { formatRequestLine } from '../captions/requests.js';
-import { inPixels } from './shapes.js';
-import { withInlineCode } from './lesson-step.js';
-import { PausedWriteControls } from './breakpoints.js';
+} from '../captions/selection.ts';
+import { memberCaption } from '../captions/member-details.ts';
+import { embedder } from '../state/embedder.tsx';
+import { requestCaption } from '../captions/request-details.ts';
+import { messageCaption } from '../captions/raft-messages.ts';
+import { formatRequestLine } from '../captions/requests.ts';
+import { inPixels } from './shapes.tsx';
+import { withInlineCode } from './lesson-step.tsx';
+import { PausedWriteControls } from './breakpoints.tsx';
 
 function selectionCaption(app: AppState): SelectionCaption | undefined {
   const { eventStore } = app.scheduler;

@@ -1,13 +1,13 @@
 // A challenge in the lesson drawer: its goal, its setup command, the check, hints and a solution.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Challenge, ChallengeResult } from '../../lessons/challenges/challenge.js';
-import { challenges } from '../../lessons/challenges/challenges.js';
-import { embedder } from '../state/embedder.js';
-import type { LessonsState } from '../state/lessons.js';
-import { server } from '../state/server-connection.js';
-import { LessonCommand } from './lesson-command.js';
-import { markdown, withInlineCode } from './lesson-step.js';
-import { lessons as allLessons } from '../../lessons/lessons.js';
+import type { Challenge, ChallengeResult } from '../../lessons/challenges/challenge.ts';
+import { challenges } from '../../lessons/challenges/challenges.ts';
+import { embedder } from '../state/embedder.tsx';
+import type { LessonsState } from '../state/lessons.tsx';
+import { server } from '../state/server-connection.tsx';
+import { LessonCommand } from './lesson-command.tsx';
+import { markdown, withInlineCode } from './lesson-step.tsx';
+import { lessons as allLessons } from '../../lessons/lessons.ts';
 
 interface ChallengeProps {
   readonly lessons: LessonsState;

@@ -1,6 +1,6 @@
 // Tells the learner that a lesson or a challenge is written for a cluster of another size.
-import type { AppState } from '../state/app-state.js';
-import { embedder } from '../state/embedder.js';
+import type { AppState } from '../state/app-state.tsx';
+import { embedder } from '../state/embedder.tsx';
 
 export function ClusterSizeNotice({ app, needed }: { app: AppState; needed: 3 | 5 }) {
   const count = app.hello.value?.members.length ?? needed;

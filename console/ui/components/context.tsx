@@ -1,9 +1,9 @@
 // The shared props of the timeline and the request flow view: the frame, the layout and the columns.
-import type { AppState } from '../state/app-state.js';
-import type { Layout } from '../view-model/timeline-layout.js';
-import type { ColumnView, EntryState, Frame } from '../view-model/frame.js';
-import { clamp } from '../playback/animation.js';
-import type { FlowLayout } from '../view-model/flow-layout.js';
+import type { AppState } from '../state/app-state.tsx';
+import type { Layout } from '../view-model/timeline-layout.ts';
+import type { ColumnView, EntryState, Frame } from '../view-model/frame.ts';
+import { clamp } from '../playback/animation.ts';
+import type { FlowLayout } from '../view-model/flow-layout.ts';
 
 export interface TimelineContext {
   readonly app: AppState;

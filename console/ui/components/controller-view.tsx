@@ -1,15 +1,15 @@
 // The controller view. Each column is a write, drawn from its user's row down to its key's row. A
 // dashed line leads from the change that the user's watch reported up to the user.
-import { actionCaption } from '../captions/actions.js';
-import { nameInKey } from '../captions/format.js';
-import type { AppState } from '../state/app-state.js';
+import { actionCaption } from '../captions/actions.ts';
+import { nameInKey } from '../captions/format.ts';
+import type { AppState } from '../state/app-state.tsx';
 import {
   chartLimits,
   type ActionView,
   type ControllerChart,
-} from '../view-model/controller-chart.js';
-import { Diagram, Region, titleOffset } from './shapes.js';
-import { KeyLabel, Label, truncateToWidth } from './labels.js';
+} from '../view-model/controller-chart.ts';
+import { Diagram, Region, titleOffset } from './shapes.tsx';
+import { KeyLabel, Label, truncateToWidth } from './labels.tsx';
 
 const captionHeight = 150;
 const headerHeight = 48;

@@ -1,9 +1,9 @@
 // A panel over the timeline for long content: a YAML value, a key's history or a request's timings.
-import type { FieldSource, SourcedLine } from '../../events.js';
-import type { AppState } from '../state/app-state.js';
-import type { PanelLine } from '../captions/detail-panel.js';
-import { fetchSelection, getKeyDetails } from '../state/use-key-details.js';
-import type { SheetContent } from '../captions/selection.js';
+import type { FieldSource, SourcedLine } from '../../events.ts';
+import type { AppState } from '../state/app-state.tsx';
+import type { PanelLine } from '../captions/detail-panel.ts';
+import { fetchSelection, getKeyDetails } from '../state/use-key-details.tsx';
+import type { SheetContent } from '../captions/selection.ts';
 
 export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
   <div>

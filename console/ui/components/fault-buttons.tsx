@@ -1,10 +1,10 @@
 // The fault injection buttons next to each member, and its election timer.
-import { faults } from '../../events.js';
-import type { AppState } from '../state/app-state.js';
-import { computeFlowLayout } from '../view-model/flow-layout.js';
-import type { MemberView } from '../view-model/members.js';
-import type { TimelineContext } from './context.js';
-import { inPixels } from './shapes.js';
+import { faults } from '../../events.ts';
+import type { AppState } from '../state/app-state.tsx';
+import { computeFlowLayout } from '../view-model/flow-layout.ts';
+import type { MemberView } from '../view-model/members.ts';
+import type { TimelineContext } from './context.tsx';
+import { inPixels } from './shapes.tsx';
 
 /** Rendered as HTML over the SVG, so that the buttons are reachable by keyboard. */
 export function FaultControls({ app, layout, frame }: TimelineContext) {

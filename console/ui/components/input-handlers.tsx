@@ -1,7 +1,7 @@
 // Keyboard, pointer and wheel handlers. Dragging the timeline to the right goes back in time.
-import type { AppState } from '../state/app-state.js';
-import type { LessonsState } from '../state/lessons.js';
-import { positionAt } from '../playback/animation.js';
+import type { AppState } from '../state/app-state.tsx';
+import type { LessonsState } from '../state/lessons.tsx';
+import { positionAt } from '../playback/animation.ts';
 
 /**
  * Returns true if the focused input handles this key itself. The slider handles navigation keys but

@@ -1,7 +1,7 @@
 // Labels that are truncated to a width, using measured glyph widths.
-import type { Point } from '../view-model/flow-layout.js';
-import type { AppState } from '../state/app-state.js';
-import { shortKey } from '../captions/format.js';
+import type { Point } from '../view-model/flow-layout.ts';
+import type { AppState } from '../state/app-state.tsx';
+import { shortKey } from '../captions/format.ts';
 
 const context = document.createElement('canvas').getContext('2d');
 const widths = new Map<string, number>();

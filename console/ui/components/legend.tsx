@@ -1,6 +1,6 @@
 // The legend of the current view, above the playback bar.
-import type { AppState } from '../state/app-state.js';
-import { inPixels } from './shapes.js';
+import type { AppState } from '../state/app-state.tsx';
+import { inPixels } from './shapes.tsx';
 
 /** The class of each symbol, and its meaning. */
 type Items = readonly (readonly [string, string])[];

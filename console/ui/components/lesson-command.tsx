@@ -1,6 +1,6 @@
 // A command of a lesson. Its button runs it in the embedding page's terminal, or else copies it.
 import { useRef, useState } from 'preact/hooks';
-import { embedder } from '../state/embedder.js';
+import { embedder } from '../state/embedder.tsx';
 
 interface LessonCommandProps {
   readonly text: string;

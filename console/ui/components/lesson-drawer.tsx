@@ -2,21 +2,21 @@
 // step's command in a terminal, and the next step appears when playback has shown its effect.
 import { useEffect, useRef } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
-import { lessonAfter, lessonsBySubject, numberOf } from '../../lessons/lessons.js';
-import { challenges } from '../../lessons/challenges/challenges.js';
+import { lessonAfter, lessonsBySubject, numberOf } from '../../lessons/lessons.ts';
+import { challenges } from '../../lessons/challenges/challenges.ts';
 import {
   experimentNames,
   experimentTitles,
   type ExperimentName,
-} from '../../lessons/experiment-titles.js';
-import { ChallengeView } from './challenge-view.js';
-import { ClusterSizeNotice } from './cluster-size-notice.js';
-import type { AppState } from '../state/app-state.js';
-import type { LessonsState } from '../state/lessons.js';
-import { CurrentStep, FinishedStep, markdown, SetUp } from './lesson-step.js';
-import type { Lesson } from '../../lessons/lesson.js';
-import { embedder } from '../state/embedder.js';
-import { LessonCommand } from './lesson-command.js';
+} from '../../lessons/experiment-titles.ts';
+import { ChallengeView } from './challenge-view.tsx';
+import { ClusterSizeNotice } from './cluster-size-notice.tsx';
+import type { AppState } from '../state/app-state.tsx';
+import type { LessonsState } from '../state/lessons.tsx';
+import { CurrentStep, FinishedStep, markdown, SetUp } from './lesson-step.tsx';
+import type { Lesson } from '../../lessons/lesson.ts';
+import { embedder } from '../state/embedder.tsx';
+import { LessonCommand } from './lesson-command.tsx';
 
 interface DrawerProps {
   readonly app: AppState;

@@ -1,13 +1,13 @@
 // Renders a lesson step: its explanation, its command, and an optional button with the same effect.
 import { useEffect } from 'preact/hooks';
-import { secondTerminalHint, type LessonStep, type Prediction } from '../../lessons/lesson.js';
-import type { LessonProgress } from '../../lessons/progress.js';
-import { isTyped } from '../../lessons/results.js';
-import { joinCommands } from '../../lessons/set-up.js';
-import type { AppState } from '../state/app-state.js';
-import type { LessonsState } from '../state/lessons.js';
-import { embedder } from '../state/embedder.js';
-import { LessonCommand } from './lesson-command.js';
+import { secondTerminalHint, type LessonStep, type Prediction } from '../../lessons/lesson.ts';
+import type { LessonProgress } from '../../lessons/progress.ts';
+import { isTyped } from '../../lessons/results.ts';
+import { joinCommands } from '../../lessons/set-up.ts';
+import type { AppState } from '../state/app-state.tsx';
+import type { LessonsState } from '../state/lessons.tsx';
+import { embedder } from '../state/embedder.tsx';
+import { LessonCommand } from './lesson-command.tsx';
 
 interface CurrentStepProps {
   readonly app: AppState;

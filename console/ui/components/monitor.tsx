@@ -1,8 +1,8 @@
 // The table that a lesson shows below the diagram. It is polled, so it does not follow playback.
 import { useEffect, useState } from 'preact/hooks';
-import type { MonitorTable } from '../../api-types.js';
-import type { MonitorQuery } from '../../events.js';
-import { server } from '../state/server-connection.js';
+import type { MonitorTable } from '../../api-types.ts';
+import type { MonitorQuery } from '../../events.ts';
+import { server } from '../state/server-connection.tsx';
 
 const pollIntervalMs = 700;
 

@@ -1,12 +1,12 @@
 // The playback bar: play and step buttons, the time slider with its chapters, and the settings.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { AppState } from '../state/app-state.js';
-import type { LessonsState } from '../state/lessons.js';
-import { chapters } from '../playback/chapters.js';
-import type { Layout } from '../view-model/timeline-layout.js';
-import { SettingsMenu } from './view-tabs.js';
-import { inPixels } from './shapes.js';
-import { widthOf } from './labels.js';
+import type { AppState } from '../state/app-state.tsx';
+import type { LessonsState } from '../state/lessons.tsx';
+import { chapters } from '../playback/chapters.ts';
+import type { Layout } from '../view-model/timeline-layout.ts';
+import { SettingsMenu } from './view-tabs.tsx';
+import { inPixels } from './shapes.tsx';
+import { widthOf } from './labels.tsx';
 
 const icons = {
   Play: 'M5 3l10 6-10 6z',

@@ -1,10 +1,10 @@
 // The console's view of the request log, which opens on the failure if a test has reported one.
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { unpackReport, type PackedReport } from '../../report/packed-report.js';
-import { ReportView } from '../report/report-view.js';
-import { Switch } from '../report/run-table.js';
-import type { AppState } from '../state/app-state.js';
-import { server } from '../state/server-connection.js';
+import { unpackReport, type PackedReport } from '../../report/packed-report.ts';
+import { ReportView } from '../report/report-view.tsx';
+import { Switch } from '../report/run-table.tsx';
+import type { AppState } from '../state/app-state.tsx';
+import { server } from '../state/server-connection.tsx';
 
 const refreshMs = 1000;
 

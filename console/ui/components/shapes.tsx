@@ -1,8 +1,8 @@
 // The parts that the diagrams share.
 import type { ComponentChildren } from 'preact';
-import type { AppState } from '../state/app-state.js';
-import type { Point } from '../view-model/flow-layout.js';
-import type { EntryState } from '../view-model/frame.js';
+import type { AppState } from '../state/app-state.tsx';
+import type { Point } from '../view-model/flow-layout.ts';
+import type { EntryState } from '../view-model/frame.ts';
 
 export interface Box {
   readonly left: number;

@@ -1,11 +1,11 @@
 // The tabs that switch between the views, and the menu of settings.
-import { playbackSpeeds } from '../playback/player.js';
-import { Switch } from '../report/run-table.js';
-import type { AppState } from '../state/app-state.js';
-import { openLab } from '../state/open-lab.js';
-import type { Setting } from '../state/setting.js';
-import { tabsHeight } from '../view-model/timeline-layout.js';
-import { inPixels } from './shapes.js';
+import { playbackSpeeds } from '../playback/player.ts';
+import { Switch } from '../report/run-table.tsx';
+import type { AppState } from '../state/app-state.tsx';
+import { openLab } from '../state/open-lab.tsx';
+import type { Setting } from '../state/setting.tsx';
+import { tabsHeight } from '../view-model/timeline-layout.ts';
+import { inPixels } from './shapes.tsx';
 
 export function ViewTabs({ app }: { readonly app: AppState }) {
   const { pad, width, scale, minFontSize, isNarrow } = app.layout.value;

@@ -1,12 +1,12 @@
 // The facts and the present actions of the member or the message that is selected in the picture.
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { findLeaderOf, type LabMember } from '../../lab/lab-state.js';
-import type { Lab } from '../../lab/lab.js';
-import { messageCaption } from '../captions/raft-messages.js';
-import { Button } from './buttons.js';
-import type { ControlsProps } from './lab-controls.js';
-import { describeContent } from './narration.js';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { findLeaderOf, type LabMember } from '../../lab/lab-state.ts';
+import type { Lab } from '../../lab/lab.ts';
+import { messageCaption } from '../captions/raft-messages.ts';
+import { Button } from './buttons.tsx';
+import type { ControlsProps } from './lab-controls.ts';
+import { describeContent } from './narration.ts';
 
 interface Menu {
   readonly title: string;

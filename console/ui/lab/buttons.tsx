@@ -1,6 +1,6 @@
 // The lab's buttons. A disabled one keeps the focus, so that the keyboard does not lose its place.
 import type { ComponentChildren } from 'preact';
-import type { ControlsProps } from './lab-controls.js';
+import type { ControlsProps } from './lab-controls.ts';
 
 interface ButtonProps {
   readonly children: ComponentChildren;

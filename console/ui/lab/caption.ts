@@ -1,10 +1,10 @@
 // The one sentence above the picture. It is a pure function of an action and of the states before
 // and after it, so it cannot report a moment in between that the picture no longer shows.
-import { inflect } from '../../../runtime/text/pluralize.js';
-import type { LabMember, LabState, PendingMessage } from '../../lab/lab-state.js';
-import { findConflict, formatEntries } from '../view-model/raft-log.js';
-import { canArrive } from './message-dot.js';
-import { describeCommand, describeStop } from './narration.js';
+import { inflect } from '../../../runtime/text/pluralize.ts';
+import type { LabMember, LabState, PendingMessage } from '../../lab/lab-state.ts';
+import { findConflict, formatEntries } from '../view-model/raft-log.ts';
+import { canArrive } from './message-dot.ts';
+import { describeCommand, describeStop } from './narration.ts';
 
 export interface LabCaption {
   readonly text: string;

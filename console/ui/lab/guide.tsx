@@ -1,13 +1,13 @@
 // The script of an experiment: the last step's result, the next step, and a picture of the goal.
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { experiments } from '../../lab/experiments/experiments.js';
-import { replay } from '../../lab/position.js';
-import { links } from '../../lessons/links.js';
-import { Answer, markdown, Question } from '../components/lesson-step.js';
-import { Button } from './buttons.js';
-import type { ControlsProps } from './lab-controls.js';
-import type { PlayerProps } from './player.js';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { experiments } from '../../lab/experiments/experiments.ts';
+import { replay } from '../../lab/position.ts';
+import { links } from '../../lessons/links.ts';
+import { Answer, markdown, Question } from '../components/lesson-step.tsx';
+import { Button } from './buttons.tsx';
+import type { ControlsProps } from './lab-controls.ts';
+import type { PlayerProps } from './player.ts';
 
 const definitions = {
   Member: 'One server. The leader takes the writes, and the followers copy its log.',

@@ -1,8 +1,8 @@
 // The student's position in the lab, and what the buttons do to it.
 import { computed, signal } from '@preact/signals';
-import type { Experiment, ExperimentStep } from '../../lab/experiments/experiment.js';
-import { experiments } from '../../lab/experiments/experiments.js';
-import { parseLink } from '../../lab/link.js';
+import type { Experiment, ExperimentStep } from '../../lab/experiments/experiment.ts';
+import { experiments } from '../../lab/experiments/experiments.ts';
+import { parseLink } from '../../lab/link.ts';
 import {
   lastActionOf,
   maxCommands,
@@ -10,9 +10,9 @@ import {
   replay,
   startOf,
   type Position,
-} from '../../lab/position.js';
-import { listRemainingCommands } from '../../lab/script.js';
-import { captionOf, type LabCaption } from './caption.js';
+} from '../../lab/position.ts';
+import { listRemainingCommands } from '../../lab/script.ts';
+import { captionOf, type LabCaption } from './caption.ts';
 
 export class LabControls {
   readonly position = signal(startOf(experiments[0]));

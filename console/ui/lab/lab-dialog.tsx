@@ -1,18 +1,18 @@
 // The Raft lab's entry point. The lab covers the window, and shares nothing with the live cluster.
 import { render } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { experiments } from '../../lab/experiments/experiments.js';
-import { formatLink } from '../../lab/link.js';
-import { positionBefore } from '../../lab/position.js';
-import type { AppState } from '../state/app-state.js';
-import { isLabLink } from '../state/open-lab.js';
-import { Button } from './buttons.js';
-import { Guide } from './guide.js';
-import { LabControls } from './lab-controls.js';
-import { Logs } from './logs.js';
-import { LastAction, PendingMessages } from './messages.js';
-import { Player } from './player.js';
-import { Ring } from './ring.js';
+import { experiments } from '../../lab/experiments/experiments.ts';
+import { formatLink } from '../../lab/link.ts';
+import { positionBefore } from '../../lab/position.ts';
+import type { AppState } from '../state/app-state.tsx';
+import { isLabLink } from '../state/open-lab.tsx';
+import { Button } from './buttons.tsx';
+import { Guide } from './guide.tsx';
+import { LabControls } from './lab-controls.ts';
+import { Logs } from './logs.tsx';
+import { LastAction, PendingMessages } from './messages.tsx';
+import { Player } from './player.ts';
+import { Ring } from './ring.tsx';
 
 /** Browsers limit how often a page may change its URL, and a held key would exceed that. */
 const urlDelayMs = 200;

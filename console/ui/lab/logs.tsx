@@ -1,8 +1,8 @@
 // The members' logs, with marks for what each leader knows about its followers.
-import { findLeaderOf, type LabMember } from '../../lab/lab-state.js';
-import { LogRow } from '../components/raft/log-rows.js';
-import { maxCells } from '../view-model/raft-members.js';
-import type { ControlsProps } from './lab-controls.js';
+import { findLeaderOf, type LabMember } from '../../lab/lab-state.ts';
+import { LogRow } from '../components/raft/log-rows.tsx';
+import { maxCells } from '../view-model/raft-members.ts';
+import type { ControlsProps } from './lab-controls.ts';
 
 /** Up to this many columns, the cells keep their width. More columns need a smaller font. */
 const maxLargeColumns = 7;

@@ -1,5 +1,5 @@
 // Describes a pending message for the picture of the ring.
-import type { LabMember, PendingMessage } from '../../lab/lab-state.js';
+import type { LabMember, PendingMessage } from '../../lab/lab-state.ts';
 
 /** A message is lost if its receiver is down, or on the other side of the partition. */
 export function canArrive({ sender, to }: PendingMessage, members: readonly LabMember[]): boolean {

@@ -1,9 +1,9 @@
 // The pending messages, and the account of the last action.
-import type { LabMessage } from '../../lab/lab-state.js';
-import { messageCaption } from '../captions/raft-messages.js';
-import { CommandButton } from './buttons.js';
-import type { ControlsProps } from './lab-controls.js';
-import { describeContent, narrate } from './narration.js';
+import type { LabMessage } from '../../lab/lab-state.ts';
+import { messageCaption } from '../captions/raft-messages.ts';
+import { CommandButton } from './buttons.tsx';
+import type { ControlsProps } from './lab-controls.ts';
+import { describeContent, narrate } from './narration.ts';
 
 /** These bound the time to draw a step. */
 const maxMessages = 60;

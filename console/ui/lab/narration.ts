@@ -5,9 +5,9 @@ import {
   type LabEvent,
   type LabMessage,
   type MemberState,
-} from '../../lab/lab-state.js';
-import { explain, messageCaption } from '../captions/raft-messages.js';
-import { findConflict, formatEntries, lastIndexOf } from '../view-model/raft-log.js';
+} from '../../lab/lab-state.ts';
+import { explain, messageCaption } from '../captions/raft-messages.ts';
+import { findConflict, formatEntries, lastIndexOf } from '../view-model/raft-log.ts';
 
 type AppendReply = LabMessage['message'] & { readonly type: 'append-reply' };
 

@@ -1,7 +1,7 @@
 // Plays the lab at a pace that a student can follow: the rest of the script's step, or, outside the
 // script, whatever a reliable network would do. It only gives commands, so Undo and links work.
 import { signal } from '@preact/signals';
-import type { LabControls } from './lab-controls.js';
+import type { LabControls } from './lab-controls.ts';
 
 interface Timer {
   /** Runs the task once, and returns a function that cancels it. */

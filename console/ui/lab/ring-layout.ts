@@ -1,5 +1,5 @@
 // Places the members and the messages of the picture, in a square from 0 to 100.
-import type { PendingMessage } from '../../lab/lab-state.js';
+import type { PendingMessage } from '../../lab/lab-state.ts';
 
 export interface Point {
   readonly x: number;

@@ -1,14 +1,14 @@
 // The picture: the members in a ring, their timers as arcs, and the pending messages between them.
 // It draws the lab's state and holds none of it. ring.css moves things from one state to the next.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import type { LabMember, PendingMessage } from '../../lab/lab-state.js';
-import { defaultSettings } from '../../lab/member.js';
-import { messageCaption } from '../captions/raft-messages.js';
-import { ActionMenu } from './action-menu.js';
-import { canArrive, labelOf } from './message-dot.js';
-import type { PlayerProps } from './player.js';
-import { center, RingLayout, type Point, type Route } from './ring-layout.js';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import type { LabMember, PendingMessage } from '../../lab/lab-state.ts';
+import { defaultSettings } from '../../lab/member.ts';
+import { messageCaption } from '../captions/raft-messages.ts';
+import { ActionMenu } from './action-menu.tsx';
+import { canArrive, labelOf } from './message-dot.ts';
+import type { PlayerProps } from './player.ts';
+import { center, RingLayout, type Point, type Route } from './ring-layout.ts';
 
 /** A full circle is longer than any timeout, so that the arcs show how the timeouts differ. */
 const ticksPerCircle = 2 * defaultSettings.electionTicks;

@@ -1,6 +1,6 @@
 // Animation helpers. All motion is a function of playback time, so pausing, stepping, scrubbing and
 // permalinks render identically.
-import { currentIndexOf, type Schedule } from './schedule.js';
+import { currentIndexOf, type Schedule } from './schedule.ts';
 
 export const clamp = (value: number, low = 0, high = 1): number =>
   Math.min(high, Math.max(low, value));

@@ -4,8 +4,8 @@
 // The events of one member are in order, and both ends report a message. So it is enough to release
 // each `message` event before its `received` event (Lamport's "happened before"). Messages have no
 // IDs, so the two are paired by their content.
-import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
+import type { ConsoleEvent, EventOfType, Time } from '../../events.ts';
+import { lastIndexAtMost } from '../state/monotonic-series.ts';
 
 type Receipt = EventOfType<'received'>;
 

@@ -1,9 +1,9 @@
 // Picks the notable events that are labeled under the time slider, preferring the newest that fit.
-import type { EventStore } from '../state/event-store.js';
-import type { Action, CaptionCue, Scene, Schedule } from './schedule.js';
-import { isInteractive, nameOf } from '../captions/requests.js';
-import { memberStateAt } from '../state/records.js';
-import { nameInKey } from '../captions/format.js';
+import type { EventStore } from '../state/event-store.ts';
+import type { Action, CaptionCue, Scene, Schedule } from './schedule.ts';
+import { isInteractive, nameOf } from '../captions/requests.ts';
+import { memberStateAt } from '../state/records.ts';
+import { nameInKey } from '../captions/format.ts';
 
 export interface Chapter {
   readonly from: number;

@@ -1,11 +1,11 @@
 // Follows the writes of all users, including built-in controllers, which make no HTTP requests. It
 // gives their keys rows and schedules the columns of the controller view.
-import type { EventOfType, Time } from '../../events.js';
-import type { EventStore } from '../state/event-store.js';
-import type { PlaybackCursor } from './cursor.js';
-import type { Action } from './schedule.js';
-import { isBackgroundNoise, isBuiltInUser, keyOfRequest } from '../captions/requests.js';
-import { isCustomResourceKey, isWorkloadKey, resourceInKey } from '../captions/format.js';
+import type { EventOfType, Time } from '../../events.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { PlaybackCursor } from './cursor.ts';
+import type { Action } from './schedule.ts';
+import { isBackgroundNoise, isBuiltInUser, keyOfRequest } from '../captions/requests.ts';
+import { isCustomResourceKey, isWorkloadKey, resourceInKey } from '../captions/format.ts';
 
 const maxActions = 10_000;
 const displaySeconds = 2.4;

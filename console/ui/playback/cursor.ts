@@ -1,9 +1,9 @@
 // The scheduler's current position in real time and playback time. `showFor` advances playback time
 // while real time nearly stops, and idle periods are shortened. The cursor also tracks the playback
 // backlog, so that narration can drop detail under load.
-import type { Time } from '../../events.js';
-import { Schedule, type CaptionCue } from './schedule.js';
-import { isCustomResourceKey } from '../captions/format.js';
+import type { Time } from '../../events.ts';
+import { Schedule, type CaptionCue } from './schedule.ts';
+import { isCustomResourceKey } from '../captions/format.ts';
 
 /** An idle period takes at most this many seconds of playback. */
 const maxIdleSeconds = 1;

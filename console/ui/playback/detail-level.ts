@@ -1,12 +1,12 @@
 // Chooses how much of a request to narrate and how long to show each step. The first write is
 // shown in full, later writes more quickly, and controllers' writes briefly. Detail drops when
 // playback falls behind. In a lesson, only the stages that it is about get captions.
-import type { Time } from '../../events.js';
-import type { LessonFocus } from '../../lessons/lesson.js';
-import type { EventStore } from '../state/event-store.js';
-import type { MarkerLocation, RequestTrack, Scene } from './schedule.js';
-import type { RequestRecord } from '../state/records.js';
-import { isBackgroundNoise, isInteractive, isWrite } from '../captions/requests.js';
+import type { Time } from '../../events.ts';
+import type { LessonFocus } from '../../lessons/lesson.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { MarkerLocation, RequestTrack, Scene } from './schedule.ts';
+import type { RequestRecord } from '../state/records.ts';
+import { isBackgroundNoise, isInteractive, isWrite } from '../captions/requests.ts';
 
 /**
  * `hurried` shows only the start and end of a user's write, and `brief` only the start of a write.

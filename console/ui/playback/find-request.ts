@@ -1,7 +1,7 @@
 // Finds the request that a Raft reply answers. A reply does not name it, so it is the oldest unanswered
 // one that fits the reply's fields.
-import type { MessageFields } from '../../events.js';
-import type { Flight, RaftStep } from './raft-steps.js';
+import type { MessageFields } from '../../events.ts';
+import type { Flight, RaftStep } from './raft-steps.ts';
 
 /** Limits the search, which runs for each reply. */
 const maxSearched = 400;

@@ -1,6 +1,6 @@
 // Narrates member events: a fault, missed heartbeats, an election, a new leader and recovery.
-import type { EventOfType, Time } from '../../events.js';
-import type { EventStore } from '../state/event-store.js';
+import type { EventOfType, Time } from '../../events.ts';
+import type { EventStore } from '../state/event-store.ts';
 import {
   countReachable,
   countVoters,
@@ -9,10 +9,10 @@ import {
   isVoter,
   leaderOf,
   membersAt,
-} from '../view-model/members.js';
-import type { Scene } from './schedule.js';
-import { memberStateAt, type MemberRecord, type MemberStatus } from '../state/records.js';
-import type { PlaybackCursor } from './cursor.js';
+} from '../view-model/members.ts';
+import type { Scene } from './schedule.ts';
+import { memberStateAt, type MemberRecord, type MemberStatus } from '../state/records.ts';
+import type { PlaybackCursor } from './cursor.ts';
 
 /** Shorter heartbeat delays are normal on a busy machine and are not narrated. */
 const minSilenceMs = 250;

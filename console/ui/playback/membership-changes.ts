@@ -1,5 +1,5 @@
 // Finds what has changed between two member lists.
-import type { ListedMember } from '../../events.js';
+import type { ListedMember } from '../../events.ts';
 
 function describeChange(before: ListedMember | undefined, after: ListedMember): string | undefined {
   if (before === undefined) return `is added as a ${after.isLearner ? 'learner' : 'voter'}`;

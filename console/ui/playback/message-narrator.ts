@@ -1,18 +1,18 @@
 // Schedules the steps of the Raft view. While that view is open, playback waits for each message to
 // arrive, so that its effect is never drawn before it.
-import type { EventOfType, MemberState, MessageFields, Time } from '../../events.js';
-import { isLinearizableRead, isWrite, nameOf } from '../captions/requests.js';
-import type { EventStore } from '../state/event-store.js';
-import { memberStateAt, type RequestRecord } from '../state/records.js';
-import { isBackgroundStep } from '../view-model/background-steps.js';
+import type { EventOfType, MemberState, MessageFields, Time } from '../../events.ts';
+import { isLinearizableRead, isWrite, nameOf } from '../captions/requests.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { memberStateAt, type RequestRecord } from '../state/records.ts';
+import { isBackgroundStep } from '../view-model/background-steps.ts';
 import {
   maxReportDelayMs,
   type OrderedMessage,
   type OrderedReceipt,
   type OrderedState,
-} from './causal-queue.js';
-import type { PlaybackCursor } from './cursor.js';
-import { findRequest } from './find-request.js';
+} from './causal-queue.ts';
+import type { PlaybackCursor } from './cursor.ts';
+import { findRequest } from './find-request.ts';
 import {
   clientName,
   isRefusal,
@@ -20,10 +20,10 @@ import {
   type Flight,
   type Note,
   type RaftStep,
-} from './raft-steps.js';
-import { describeStateChange } from './state-notes.js';
-import { isOvertaken, moveLaterNotesBelow } from './step-order.js';
-import { membersAt } from '../view-model/members.js';
+} from './raft-steps.ts';
+import { describeStateChange } from './state-notes.ts';
+import { isOvertaken, moveLaterNotesBelow } from './step-order.ts';
+import { membersAt } from '../view-model/members.ts';
 
 /** Messages of one type and sender within this time were sent together, to different members. */
 const broadcastMs = 5;

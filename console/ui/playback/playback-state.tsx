@@ -1,10 +1,10 @@
 // The playback position and mode: playing, stepping or live. With `prefers-reduced-motion`,
 // playback jumps to the end of each caption.
 import { signal } from '@preact/signals';
-import { advancePlayback, playbackSpeeds, stepBack, stepForward } from './player.js';
-import type { Schedule } from './schedule.js';
-import { Setting } from '../state/setting.js';
-import type { PlaybackData } from '../view-model/frame.js';
+import { advancePlayback, playbackSpeeds, stepBack, stepForward } from './player.ts';
+import type { Schedule } from './schedule.ts';
+import { Setting } from '../state/setting.tsx';
+import type { PlaybackData } from '../view-model/frame.ts';
 
 export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 

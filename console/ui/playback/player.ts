@@ -1,6 +1,6 @@
 // Advances playback time. Narrated speeds leave time to read each caption, and real-time speeds
 // scale real time uniformly. Live playback speeds up when it falls behind.
-import { currentIndexOf, type Schedule } from './schedule.js';
+import { currentIndexOf, type Schedule } from './schedule.ts';
 
 export interface PlaybackSpeed {
   readonly label: string;

@@ -1,5 +1,5 @@
 // The steps of the Raft view's sequence diagram: messages, and notes on what a member did.
-import type { MemberRaftState, MessageFields, MessageOutcome, Time } from '../../events.js';
+import type { MemberRaftState, MessageFields, MessageOutcome, Time } from '../../events.ts';
 
 /** The name of the client among the senders and receivers of messages. */
 export const clientName = 'client';

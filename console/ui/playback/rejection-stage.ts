@@ -1,6 +1,6 @@
 // Decides at which stage a request was rejected. The server reports only the stages that a write
 // passes, so the rest follows from the status, whose messages are those of kube-apiserver and etcd.
-import type { RequestRecord } from '../state/records.js';
+import type { RequestRecord } from '../state/records.ts';
 
 /** Returns true for the 404 of a URL that names no resource, which needs no read. */
 export const isUnknownResource = ({ response }: RequestRecord): boolean =>

@@ -5,10 +5,10 @@
 //
 // A watch starts in `ending`, because only its start is narrated. A paused write replaces the
 // narration in any phase, and a user's write replaces a read or one that is ending.
-import { requestStages, type ConsoleEvent, type EventOfType } from '../../events.js';
-import type { LessonFocus } from '../../lessons/lesson.js';
-import type { EventStore } from '../state/event-store.js';
-import { hasQuorum, leaderOf, membersAt } from '../view-model/members.js';
+import { requestStages, type ConsoleEvent, type EventOfType } from '../../events.ts';
+import type { LessonFocus } from '../../lessons/lesson.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { hasQuorum, leaderOf, membersAt } from '../view-model/members.ts';
 import {
   chooseDetailLevel,
   diskDisplaySeconds,
@@ -18,12 +18,12 @@ import {
   sameCommandMs,
   type DetailLevel,
   type NarratedRequest,
-} from './detail-level.js';
-import { nextLocation, type MarkerLocation, type RequestTrack, type Scene } from './schedule.js';
-import type { RequestRecord } from '../state/records.js';
-import type { PlaybackCursor } from './cursor.js';
-import { isRejectedByStore } from './rejection-stage.js';
-import { isInteractive, isWrite, keyOfRequest } from '../captions/requests.js';
+} from './detail-level.ts';
+import { nextLocation, type MarkerLocation, type RequestTrack, type Scene } from './schedule.ts';
+import type { RequestRecord } from '../state/records.ts';
+import type { PlaybackCursor } from './cursor.ts';
+import { isRejectedByStore } from './rejection-stage.ts';
+import { isInteractive, isWrite, keyOfRequest } from '../captions/requests.ts';
 
 /**
  * Events within this time after the response, such as watch deliveries and the last disk write,

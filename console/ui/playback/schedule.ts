@@ -1,8 +1,8 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
 // milliseconds) and playback time (seconds since the first event).
-import type { EventOfType, KeyCopy, MemberRaftState, RequestStage, Time } from '../../events.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
-import type { RaftStep } from './raft-steps.js';
+import type { EventOfType, KeyCopy, MemberRaftState, RequestStage, Time } from '../../events.ts';
+import { lastIndexAtMost } from '../state/monotonic-series.ts';
+import type { RaftStep } from './raft-steps.ts';
 
 /** The locations of a request's marker, from top to bottom. */
 export type MarkerLocation =

@@ -1,19 +1,19 @@
 // Maps events from real time onto playback time. It first orders the events of all members.
 // Scheduled events never move, so a playback position always shows the same state.
-import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
-import { isInteractive, isWrite } from '../captions/requests.js';
-import { ControllerNarrator } from './controller-narrator.js';
-import { RequestNarrator } from './request-narrator.js';
-import type { EventStore } from '../state/event-store.js';
-import type { LessonFocus } from '../../lessons/lesson.js';
-import type { MemberStatus } from '../state/records.js';
-import type { CaptionCue, Schedule } from './schedule.js';
-import { PlaybackCursor } from './cursor.js';
-import { CausalQueue, type OrderedMessage } from './causal-queue.js';
-import { MessageNarrator } from './message-narrator.js';
-import { MemberNarrator } from './member-narrator.js';
-import { StartingMembers } from './starting-members.js';
-import { listMembershipChanges } from './membership-changes.js';
+import type { ConsoleEvent, EventOfType, Time } from '../../events.ts';
+import { isInteractive, isWrite } from '../captions/requests.ts';
+import { ControllerNarrator } from './controller-narrator.ts';
+import { RequestNarrator } from './request-narrator.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { LessonFocus } from '../../lessons/lesson.ts';
+import type { MemberStatus } from '../state/records.ts';
+import type { CaptionCue, Schedule } from './schedule.ts';
+import { PlaybackCursor } from './cursor.ts';
+import { CausalQueue, type OrderedMessage } from './causal-queue.ts';
+import { MessageNarrator } from './message-narrator.ts';
+import { MemberNarrator } from './member-narrator.ts';
+import { StartingMembers } from './starting-members.ts';
+import { listMembershipChanges } from './membership-changes.ts';
 
 /**
  * Members send events in batches, so most events older than this have arrived. The

@@ -1,6 +1,6 @@
 // A member takes part in Raft before its API server is ready, and reports nothing until then. This
 // shows it as running once a peer has received a message from it, so that its votes are drawn.
-import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
+import type { ConsoleEvent, EventOfType, Time } from '../../events.ts';
 
 interface Start {
   readonly from: Time;

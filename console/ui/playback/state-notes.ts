@@ -1,7 +1,7 @@
 // Describes a change of a member's Raft state as notes for the sequence diagram.
-import type { MemberRaftState } from '../../events.js';
-import { findConflict, formatEntries, lastIndexOf, termAt } from '../view-model/raft-log.js';
-import type { Note } from './raft-steps.js';
+import type { MemberRaftState } from '../../events.ts';
+import { findConflict, formatEntries, lastIndexOf, termAt } from '../view-model/raft-log.ts';
+import type { Note } from './raft-steps.ts';
 
 type StateNote = Pick<Note, 'kind' | 'text' | 'entries'>;
 

@@ -1,7 +1,7 @@
 // Keeps a member's term and commit index from going back in the Raft view. A message has the values
 // of the moment at which it was built, which can be earlier than its report.
-import type { OrderedMessage } from './causal-queue.js';
-import type { Flight, Note, RaftStep } from './raft-steps.js';
+import type { OrderedMessage } from './causal-queue.ts';
+import type { Flight, Note, RaftStep } from './raft-steps.ts';
 
 /** A message is overtaken only by steps of about the same time. */
 const maxLookBack = 50;

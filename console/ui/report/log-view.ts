@@ -1,6 +1,6 @@
 // Filters the rows of a run, and folds repetitions such as a retry loop.
-import type { LogRow, RunLog } from '../../report/report-types.js';
-import { clientNameOf } from '../captions/requests.js';
+import type { LogRow, RunLog } from '../../report/report-types.ts';
+import { clientNameOf } from '../captions/requests.ts';
 
 /** The values of the status filter, apart from status codes. */
 export const statusFilters = {

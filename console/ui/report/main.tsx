@@ -1,7 +1,7 @@
 // The entry point of a report file, which holds its data and connects to nothing.
 import { render } from 'preact';
-import { unpackReport, type PackedReport } from '../../report/packed-report.js';
-import { ReportView } from './report-view.js';
+import { unpackReport, type PackedReport } from '../../report/packed-report.ts';
+import { ReportView } from './report-view.tsx';
 
 const data = document.getElementById('report-data')?.textContent ?? '';
 // Safe because the same build wrote the data and this script.

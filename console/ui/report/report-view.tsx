@@ -1,10 +1,10 @@
 // The failure page, which is the console's request view and also the whole of a report file.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Report, ResultGrid, TextSection } from '../../report/report-types.js';
-import { counterpartOf } from './log-view.js';
-import type { ShowKey } from './request-details.js';
-import { RunTable } from './run-table.js';
+import type { Report, ResultGrid, TextSection } from '../../report/report-types.ts';
+import { counterpartOf } from './log-view.ts';
+import type { ShowKey } from './request-details.tsx';
+import { RunTable } from './run-table.tsx';
 
 interface ReportViewProps {
   readonly report: Report;

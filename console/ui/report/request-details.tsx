@@ -1,8 +1,8 @@
 // The details of one request: its result, and its changes as YAML diffs.
 import type { ComponentChildren } from 'preact';
-import type { LogRow, ObjectChange } from '../../report/report-types.js';
-import { formatDuration, shortKey } from '../captions/format.js';
-import { isRequest } from './log-view.js';
+import type { LogRow, ObjectChange } from '../../report/report-types.ts';
+import { formatDuration, shortKey } from '../captions/format.ts';
+import { isRequest } from './log-view.ts';
 
 /** Opens a key's history, which only the console has. */
 export type ShowKey = ((change: ObjectChange) => void) | undefined;

@@ -1,8 +1,8 @@
 // The requests of one run, with filters, and the details of the selected request.
 import { Fragment } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { LogRow, RunLog } from '../../report/report-types.js';
-import { formatDuration, pluralize } from '../captions/format.js';
+import type { LogRow, RunLog } from '../../report/report-types.ts';
+import { formatDuration, pluralize } from '../captions/format.ts';
 import {
   clientOf,
   filterRows,
@@ -14,9 +14,9 @@ import {
   statusFilters,
   type RowFilter,
   type RowGroup,
-} from './log-view.js';
-import { describeTarget, formatStatus, RequestDetails, type ShowKey } from './request-details.js';
-import { shortUserName } from '../captions/requests.js';
+} from './log-view.ts';
+import { describeTarget, formatStatus, RequestDetails, type ShowKey } from './request-details.tsx';
+import { shortUserName } from '../captions/requests.ts';
 
 interface RunTableProps {
   readonly run: RunLog;

@@ -1,24 +1,24 @@
 // The UI's state as signals: the received events, the playback position and the viewer's selection.
 import { computed, signal } from '@preact/signals';
-import type { Breakpoint, ConsoleEvent, ControlCommand, MonitorQuery } from '../../events.js';
-import { PlaybackScheduler } from '../playback/scheduler.js';
-import { initialRows } from '../view-model/key-rows.js';
-import { layoutFor } from '../view-model/timeline-layout.js';
-import { computeControllerChart } from '../view-model/controller-chart.js';
-import { BackgroundFilter, filterDelayMs } from './background-filter.js';
-import { EventStore } from './event-store.js';
-import { clamp, playbackTimeOfColumn, positionAt } from '../playback/animation.js';
-import { shortKey } from '../captions/format.js';
-import { KeyBrowserState } from './key-browser.js';
-import { computeFrame, type Frame } from '../view-model/frame.js';
-import type { KeyListItem } from '../view-model/key-list.js';
-import { PlaybackState } from '../playback/playback-state.js';
-import type { RequestTrack } from '../playback/schedule.js';
-import type { LessonFocus } from '../../lessons/lesson.js';
-import type { Hello, ListedKeys } from '../../api-types.js';
-import type { SelectedItem } from '../captions/selection.js';
-import { Controls } from './controls.js';
-import { switchSetting } from './setting.js';
+import type { Breakpoint, ConsoleEvent, ControlCommand, MonitorQuery } from '../../events.ts';
+import { PlaybackScheduler } from '../playback/scheduler.ts';
+import { initialRows } from '../view-model/key-rows.ts';
+import { layoutFor } from '../view-model/timeline-layout.ts';
+import { computeControllerChart } from '../view-model/controller-chart.ts';
+import { BackgroundFilter, filterDelayMs } from './background-filter.ts';
+import { EventStore } from './event-store.ts';
+import { clamp, playbackTimeOfColumn, positionAt } from '../playback/animation.ts';
+import { shortKey } from '../captions/format.ts';
+import { KeyBrowserState } from './key-browser.tsx';
+import { computeFrame, type Frame } from '../view-model/frame.ts';
+import type { KeyListItem } from '../view-model/key-list.ts';
+import { PlaybackState } from '../playback/playback-state.tsx';
+import type { RequestTrack } from '../playback/schedule.ts';
+import type { LessonFocus } from '../../lessons/lesson.ts';
+import type { Hello, ListedKeys } from '../../api-types.ts';
+import type { SelectedItem } from '../captions/selection.ts';
+import { Controls } from './controls.tsx';
+import { switchSetting } from './setting.tsx';
 
 /** Caps the time step, so that a tab that was in the background does not jump ahead. */
 const maxFrameSeconds = 0.1;

@@ -1,6 +1,6 @@
 // Records which user wrote each revision, and which watch event made a built-in controller do so.
-import type { EventOfType, WatchCause } from '../../events.js';
-import { nameInKey } from '../captions/format.js';
+import type { EventOfType, WatchCause } from '../../events.ts';
+import { nameInKey } from '../captions/format.ts';
 
 interface Author {
   readonly user: string;

@@ -1,7 +1,7 @@
 // Keeps Events and Lease renewals off the timeline. A log entry is reported before the keys that it
 // changes, so all events are delayed briefly until those are known.
-import type { ConsoleEvent, Time } from '../../events.js';
-import { isBackgroundChange } from '../../key-categories.js';
+import type { ConsoleEvent, Time } from '../../events.ts';
+import { isBackgroundChange } from '../../key-categories.ts';
 
 export const filterDelayMs = 150;
 const maxRemembered = 10_000;

@@ -1,9 +1,9 @@
 // Sends control commands to the server: pausing and releasing writes, and injecting and healing
 // faults. The server's error messages are displayed unchanged.
 import { signal } from '@preact/signals';
-import type { Breakpoint, ControlCommand } from '../../events.js';
-import { server } from './server-connection.js';
-import { switchSetting } from './setting.js';
+import type { Breakpoint, ControlCommand } from '../../events.ts';
+import { server } from './server-connection.tsx';
+import { switchSetting } from './setting.tsx';
 
 export class Controls {
   readonly errorMessage = signal('');

@@ -1,7 +1,7 @@
 // Maps a timeline column, which stands for one Raft log entry, to the revisions that it wrote.
 // Batched writes share an entry, but each has its own revision.
-import type { EventStore } from './event-store.js';
-import type { Column, RequestRecord, RevisionRecord } from './records.js';
+import type { EventStore } from './event-store.ts';
+import type { Column, RequestRecord, RevisionRecord } from './records.ts';
 
 type ColumnChanges = Pick<RevisionRecord, 'changes' | 'more'>;
 

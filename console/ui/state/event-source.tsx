@@ -1,11 +1,11 @@
 // Connects to the server's event stream. After a reconnect, or if the browser falls behind, the
 // stream starts over with a `hello` event.
-import type { ConsoleEvent } from '../../events.js';
-import { restoreFromUrl } from './url-sync.js';
-import type { AppState } from './app-state.js';
-import type { LessonsState } from './lessons.js';
-import type { Hello, ListedKeys } from '../../api-types.js';
-import { server } from './server-connection.js';
+import type { ConsoleEvent } from '../../events.ts';
+import { restoreFromUrl } from './url-sync.tsx';
+import type { AppState } from './app-state.tsx';
+import type { LessonsState } from './lessons.tsx';
+import type { Hello, ListedKeys } from '../../api-types.ts';
+import { server } from './server-connection.tsx';
 
 /** The members' last events of a setup arrive and are scheduled within this time. */
 const setupEventsDelayMs = 1000;

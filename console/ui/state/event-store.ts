@@ -1,7 +1,7 @@
 // The UI's store of received events, indexed by request, member, revision and key, so that the
 // state at any time can be looked up. PlaybackScheduler decides what is shown when.
-import type { ConsoleEvent, EventOfType, KeyChange, Time } from '../../events.js';
-import { AuthorIndex } from './authors.js';
+import type { ConsoleEvent, EventOfType, KeyChange, Time } from '../../events.ts';
+import { AuthorIndex } from './authors.ts';
 import {
   applyRequestEvent,
   firstRevisionOfEntry,
@@ -13,11 +13,11 @@ import {
   type MemberRecord,
   type RequestRecord,
   type RevisionRecord,
-} from './records.js';
-import { lastIndexAtMost } from './monotonic-series.js';
-import { KeyHistoryIndex, revisionsOf } from './key-history.js';
-import type { ListedKey } from '../../api-types.js';
-import { isBackgroundChange } from '../../key-categories.js';
+} from './records.ts';
+import { lastIndexAtMost } from './monotonic-series.ts';
+import { KeyHistoryIndex, revisionsOf } from './key-history.ts';
+import type { ListedKey } from '../../api-types.ts';
+import { isBackgroundChange } from '../../key-categories.ts';
 
 /** Older requests are evicted, except for open watches. */
 const maxRequests = 20_000;

@@ -1,8 +1,8 @@
 // The state of the key browser: the filter, the scroll position and the matching rows at the
 // displayed revision.
 import { signal } from '@preact/signals';
-import type { EventStore } from './event-store.js';
-import { listMatchingKeys, type KeyListItem } from '../view-model/key-list.js';
+import type { EventStore } from './event-store.ts';
+import { listMatchingKeys, type KeyListItem } from '../view-model/key-list.ts';
 
 const refreshIntervalMs = 400;
 

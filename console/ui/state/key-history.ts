@@ -1,8 +1,8 @@
 // The known versions of each key, from the initial key list and all later changes.
-import type { KeyChange } from '../../events.js';
-import type { KeyRecord, KeyState, RevisionRecord } from './records.js';
-import { lastIndexAtMost } from './monotonic-series.js';
-import type { ListedKey } from '../../api-types.js';
+import type { KeyChange } from '../../events.ts';
+import type { KeyRecord, KeyState, RevisionRecord } from './records.ts';
+import { lastIndexAtMost } from './monotonic-series.ts';
+import type { ListedKey } from '../../api-types.ts';
 
 /** The limit per key. A Lease changes every few seconds. */
 const maxStatesPerKey = 10_000;

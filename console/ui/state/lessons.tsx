@@ -1,18 +1,18 @@
 // The UI's lesson state: the open lesson, its progress and the completed lessons. A step completes
 // as soon as its events arrive, but its result is shown only when playback has reached them.
 import { signal } from '@preact/signals';
-import type { Challenge } from '../../lessons/challenges/challenge.js';
-import { challenges } from '../../lessons/challenges/challenges.js';
-import { fillVariables, type LessonEvent } from '../../lessons/lesson.js';
-import { lessons } from '../../lessons/lessons.js';
-import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
-import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
-import { ClusterState } from '../../lessons/cluster-state.js';
-import { isSameCommand } from '../../lessons/results.js';
-import { startUpSeconds } from '../../lessons/set-up.js';
-import type { ConsoleEvent, Time } from '../../events.js';
-import type { Hello, ListedKey } from '../../api-types.js';
-import { embedder, type EndedCommand } from './embedder.js';
+import type { Challenge } from '../../lessons/challenges/challenge.ts';
+import { challenges } from '../../lessons/challenges/challenges.ts';
+import { fillVariables, type LessonEvent } from '../../lessons/lesson.ts';
+import { lessons } from '../../lessons/lessons.ts';
+import { LessonProgress, type LessonPosition } from '../../lessons/progress.ts';
+import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.ts';
+import { ClusterState } from '../../lessons/cluster-state.ts';
+import { isSameCommand } from '../../lessons/results.ts';
+import { startUpSeconds } from '../../lessons/set-up.ts';
+import type { ConsoleEvent, Time } from '../../events.ts';
+import type { Hello, ListedKey } from '../../api-types.ts';
+import { embedder, type EndedCommand } from './embedder.tsx';
 import {
   loadLessons,
   loadTab,
@@ -20,7 +20,7 @@ import {
   saveTab,
   type OpenLesson,
   type SavedTab,
-} from './saved-lessons.js';
+} from './saved-lessons.tsx';
 
 type TrackedLesson = OpenLesson & { readonly progress: LessonProgress };
 

@@ -1,10 +1,10 @@
 // Loads the Raft lab when it is first opened. No other module of the page imports it.
-import type { AppState } from './app-state.js';
+import type { AppState } from './app-state.tsx';
 
 export const isLabLink = (fragment: string): boolean =>
   new URLSearchParams(fragment.slice(1)).has('lab');
 
-const loadLab = () => import('../lab/lab-dialog.js');
+const loadLab = () => import('../lab/lab-dialog.tsx');
 let lab: Awaited<ReturnType<typeof loadLab>> | undefined;
 
 /** Without a link, the lab continues where it was closed. */

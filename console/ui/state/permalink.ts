@@ -1,8 +1,8 @@
 // Permalinks to a point in time, expressed as the last applied revision and the milliseconds since
 // it was applied. Links use real time, because playback time differs between browsers.
-import type { EventStore } from './event-store.js';
-import { playbackTimeOfColumn } from '../playback/animation.js';
-import type { Frame, PlaybackData } from '../view-model/frame.js';
+import type { EventStore } from './event-store.ts';
+import { playbackTimeOfColumn } from '../playback/animation.ts';
+import type { Frame, PlaybackData } from '../view-model/frame.ts';
 
 const appliedAtOf = (eventStore: EventStore, revision: number): number | undefined =>
   eventStore.columnOfRevision(revision)?.appliedAt;

@@ -7,8 +7,8 @@ import type {
   MemberState,
   RequestStage,
   Time,
-} from '../../events.js';
-import { MonotonicSeries } from './monotonic-series.js';
+} from '../../events.ts';
+import { MonotonicSeries } from './monotonic-series.ts';
 
 export interface RequestRecord extends Omit<EventOfType<'request'>, 'type'> {
   user?: string;

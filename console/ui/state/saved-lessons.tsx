@@ -1,8 +1,8 @@
 // Saves the learner's progress in the browser. All tabs share the completed lessons, and each tab
 // has its own open lesson.
-import type { Hello } from '../../api-types.js';
-import type { Time } from '../../events.js';
-import type { LessonPosition } from '../../lessons/progress.js';
+import type { Hello } from '../../api-types.ts';
+import type { Time } from '../../events.ts';
+import type { LessonPosition } from '../../lessons/progress.ts';
 
 export interface OpenLesson extends LessonPosition {
   readonly beganAt: Time;

@@ -1,10 +1,10 @@
 // Keeps the URL fragment in sync with the view: the point in time, the tab, the key filter, the
 // selected key or change, and the open challenge.
-import { challenges } from '../../lessons/challenges/challenges.js';
-import type { LessonsState } from './lessons.js';
-import { views, type AppState } from './app-state.js';
-import { isLabLink } from './open-lab.js';
-import { buildPermalink, resolvePermalink } from './permalink.js';
+import { challenges } from '../../lessons/challenges/challenges.ts';
+import type { LessonsState } from './lessons.tsx';
+import { views, type AppState } from './app-state.tsx';
+import { isLabLink } from './open-lab.tsx';
+import { buildPermalink, resolvePermalink } from './permalink.ts';
 
 const updateIntervalMs = 300;
 

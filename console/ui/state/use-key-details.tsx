@@ -1,10 +1,10 @@
 // Fetches the details of the selected key or key prefix, and fetches them again when the selection
 // or revision changes.
 import { signal, useSignalEffect } from '@preact/signals';
-import type { AppState } from './app-state.js';
-import type { KeyResponse, TableResponse } from '../../api-types.js';
-import type { SelectedItem } from '../captions/selection.js';
-import { server } from './server-connection.js';
+import type { AppState } from './app-state.tsx';
+import type { KeyResponse, TableResponse } from '../../api-types.ts';
+import type { SelectedItem } from '../captions/selection.ts';
+import { server } from './server-connection.tsx';
 
 interface FetchedDetails {
   /** The key or key prefix. */

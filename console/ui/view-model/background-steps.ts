@@ -1,8 +1,8 @@
 // Recognizes the steps that only replicate background entries, such as Lease renewals and what a
 // member writes when it starts. They would push a client's write or an election out of view.
-import { isRefusal, type RaftStep } from '../playback/raft-steps.js';
-import type { EventStore } from '../state/event-store.js';
-import { startsTerm } from '../state/records.js';
+import { isRefusal, type RaftStep } from '../playback/raft-steps.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { startsTerm } from '../state/records.ts';
 
 function isBackgroundEntry(eventStore: EventStore, index: number): boolean {
   const columnNumber = eventStore.columnNumberOfEntry(index);

@@ -1,13 +1,13 @@
 // Computes the controller view: the latest actions, with one row per user and one per key. Both are
 // sorted by first appearance, so that a cause is above its effects.
-import type { Time } from '../../events.js';
-import { resourceInKey } from '../captions/format.js';
-import { currentIndexOf, type Action } from '../playback/schedule.js';
-import type { EventStore } from '../state/event-store.js';
-import type { KeyState } from '../state/records.js';
-import type { PlaybackData } from './frame.js';
-import { causeOf, writerOf, type KeyRevision } from './writers.js';
-import { requesterName } from '../captions/requests.js';
+import type { Time } from '../../events.ts';
+import { resourceInKey } from '../captions/format.ts';
+import { currentIndexOf, type Action } from '../playback/schedule.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { KeyState } from '../state/records.ts';
+import type { PlaybackData } from './frame.ts';
+import { causeOf, writerOf, type KeyRevision } from './writers.ts';
+import { requesterName } from '../captions/requests.ts';
 
 export interface ActionView extends Action {
   readonly user: string;

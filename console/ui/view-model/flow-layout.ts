@@ -1,12 +1,12 @@
 // The layout of the request flow view: a horizontal path from the client to the watchers, with the
 // members' logs in parallel. It uses the same units as the timeline layout.
-import type { RequestStage } from '../../events.js';
-import type { Layout } from './timeline-layout.js';
-import { clamp, lerp } from '../playback/animation.js';
-import type { MarkerLocation } from '../playback/schedule.js';
-import type { Frame } from './frame.js';
-import { leaderOf } from './members.js';
-import type { RequestPosition } from './request-position.js';
+import type { RequestStage } from '../../events.ts';
+import type { Layout } from './timeline-layout.ts';
+import { clamp, lerp } from '../playback/animation.ts';
+import type { MarkerLocation } from '../playback/schedule.ts';
+import type { Frame } from './frame.ts';
+import { leaderOf } from './members.ts';
+import type { RequestPosition } from './request-position.ts';
 
 export type FlowStop = RequestStage | 'before:admission' | 'before:transaction' | 'before:disk';
 

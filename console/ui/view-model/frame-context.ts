@@ -1,7 +1,7 @@
 // The values from which the columns and rows of a frame are computed.
-import type { Time } from '../../events.js';
-import type { KeyListItem } from './key-list.js';
-import type { RequestPosition } from './request-position.js';
+import type { Time } from '../../events.ts';
+import type { KeyListItem } from './key-list.ts';
+import type { RequestPosition } from './request-position.ts';
 
 export interface ViewCapacity {
   /** The number of columns that fit between the left edge and `now`. */

@@ -4,17 +4,17 @@
 // A column is one Raft log entry on the timeline, or one revision where no log is known. Columns
 // scroll left past the `now` line, which marks the playback time. The narrated request is the one
 // that playback follows stage by stage, with a marker and captions.
-import type { Time } from '../../events.js';
-import { drawnColumns, rowsAt, type OtherKeysRow, type TimelineRow } from './key-rows.js';
-import type { EventStore } from '../state/event-store.js';
-import { isCommittedAt, membersAt, statusesAt, type MemberView } from './members.js';
-import { densityAt, positionAt } from '../playback/animation.js';
-import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.js';
-import { hasConflictingEntry, type Column } from '../state/records.js';
-import { throughputAt, type Throughput } from './throughput.js';
-import { requestPositionAt } from './request-position.js';
-import { watchersAt, type WatcherView } from './watchers.js';
-import type { FrameContext, Playhead, ViewCapacity } from './frame-context.js';
+import type { Time } from '../../events.ts';
+import { drawnColumns, rowsAt, type OtherKeysRow, type TimelineRow } from './key-rows.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { isCommittedAt, membersAt, statusesAt, type MemberView } from './members.ts';
+import { densityAt, positionAt } from '../playback/animation.ts';
+import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.ts';
+import { hasConflictingEntry, type Column } from '../state/records.ts';
+import { throughputAt, type Throughput } from './throughput.ts';
+import { requestPositionAt } from './request-position.ts';
+import { watchersAt, type WatcherView } from './watchers.ts';
+import type { FrameContext, Playhead, ViewCapacity } from './frame-context.ts';
 
 /**
  * An entry in one member's log is received, on disk, committed, or in conflict with a newer

@@ -1,8 +1,8 @@
 // Lists the keys that match a filter. If too many match, they are grouped by key prefix.
-import type { EventStore } from '../state/event-store.js';
-import { isInternalKey } from '../../key-categories.js';
-import { shortKey } from '../captions/format.js';
-import { stateAt } from '../state/key-history.js';
+import type { EventStore } from '../state/event-store.ts';
+import { isInternalKey } from '../../key-categories.ts';
+import { shortKey } from '../captions/format.ts';
+import { stateAt } from '../state/key-history.ts';
 
 export interface KeyListItem {
   /** A key, or a key prefix with a trailing slash. */

@@ -1,17 +1,17 @@
 // Computes the timeline's key rows for a frame. Some keys have their own row, and all others share
 // one.
-import { formatBytes } from '../../../runtime/text/format-bytes.js';
-import { changesIn } from '../state/entry-revisions.js';
-import type { EventStore } from '../state/event-store.js';
-import { easedProgress } from '../playback/animation.js';
-import { isInternalKey } from '../../key-categories.js';
-import { isCustomResourceKey, pluralize } from '../captions/format.js';
-import type { KeyListItem } from './key-list.js';
-import { currentIndexOf, type Schedule } from '../playback/schedule.js';
-import { stateAt } from '../state/key-history.js';
-import type { KeyState } from '../state/records.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
-import type { FrameContext, ViewCapacity } from './frame-context.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.ts';
+import { changesIn } from '../state/entry-revisions.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { easedProgress } from '../playback/animation.ts';
+import { isInternalKey } from '../../key-categories.ts';
+import { isCustomResourceKey, pluralize } from '../captions/format.ts';
+import type { KeyListItem } from './key-list.ts';
+import { currentIndexOf, type Schedule } from '../playback/schedule.ts';
+import { stateAt } from '../state/key-history.ts';
+import type { KeyState } from '../state/records.ts';
+import { lastIndexAtMost } from '../state/monotonic-series.ts';
+import type { FrameContext, ViewCapacity } from './frame-context.ts';
 
 export interface Dot {
   readonly columnNumber: number;

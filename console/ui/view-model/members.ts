@@ -1,9 +1,9 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
-import { pluralize } from '../../../runtime/text/pluralize.js';
-import { peersIn, type ListedMember, type MemberState, type Time } from '../../events.js';
-import type { EventStore } from '../state/event-store.js';
-import type { MemberRecord, MemberStatus } from '../state/records.js';
-import { lastIndexAtMost, latestAt } from '../state/monotonic-series.js';
+import { pluralize } from '../../../runtime/text/pluralize.ts';
+import { peersIn, type ListedMember, type MemberState, type Time } from '../../events.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { MemberRecord, MemberStatus } from '../state/records.ts';
+import { lastIndexAtMost, latestAt } from '../state/monotonic-series.ts';
 
 export interface MemberView {
   readonly name: string;

@@ -1,5 +1,5 @@
 // Reads the end of a member's log, which it reports as runs of entries with the same term.
-import type { TermRun } from '../../events.js';
+import type { TermRun } from '../../events.ts';
 
 export const lastIndexOf = (log: readonly TermRun[]): number => log.at(-1)?.last ?? 0;
 

@@ -1,14 +1,14 @@
 // Computes the heads of the Raft view's columns: each member's role, term and log, as that member
 // itself knows them.
-import type { MemberRaftState, TermRun } from '../../events.js';
-import { formatDuration } from '../captions/format.js';
-import type { Flight } from '../playback/raft-steps.js';
-import { currentOf } from '../playback/schedule.js';
-import type { EventStore } from '../state/event-store.js';
-import type { EntryState, Frame, PlaybackData } from './frame.js';
-import { isResponsive, isVoter, leaderOf, membersAt, type MemberView } from './members.js';
-import { findConflict, lastIndexOf, lastTermOf, termAt } from './raft-log.js';
-import { listArrived } from './raft-rows.js';
+import type { MemberRaftState, TermRun } from '../../events.ts';
+import { formatDuration } from '../captions/format.ts';
+import type { Flight } from '../playback/raft-steps.ts';
+import { currentOf } from '../playback/schedule.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { EntryState, Frame, PlaybackData } from './frame.ts';
+import { isResponsive, isVoter, leaderOf, membersAt, type MemberView } from './members.ts';
+import { findConflict, lastIndexOf, lastTermOf, termAt } from './raft-log.ts';
+import { listArrived } from './raft-rows.ts';
 
 export interface LogCell {
   readonly index: number;

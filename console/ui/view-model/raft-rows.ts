@@ -1,10 +1,10 @@
 // Arranges the steps of the Raft view in rows, and computes how far each message has come.
-import { clamp } from '../playback/animation.js';
-import { maxReportDelayMs } from '../playback/causal-queue.js';
-import type { Flight, Note, RaftStep } from '../playback/raft-steps.js';
-import { currentIndexOf } from '../playback/schedule.js';
-import { isBackgroundStep } from './background-steps.js';
-import type { PlaybackData } from './frame.js';
+import { clamp } from '../playback/animation.ts';
+import { maxReportDelayMs } from '../playback/causal-queue.ts';
+import type { Flight, Note, RaftStep } from '../playback/raft-steps.ts';
+import { currentIndexOf } from '../playback/schedule.ts';
+import { isBackgroundStep } from './background-steps.ts';
+import type { PlaybackData } from './frame.ts';
 
 /**
  * A message is `lost` only if a known fault stopped it. A missing receipt alone makes it

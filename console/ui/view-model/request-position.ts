@@ -1,18 +1,18 @@
 // Computes the narrated request's state for a frame: the marker's position, the elapsed real time
 // and the outcome so far.
-import type { Breakpoint, Time } from '../../events.js';
-import type { EventStore } from '../state/event-store.js';
-import { easedProgress } from '../playback/animation.js';
+import type { Breakpoint, Time } from '../../events.ts';
+import type { EventStore } from '../state/event-store.ts';
+import { easedProgress } from '../playback/animation.ts';
 import {
   currentIndexOf,
   currentOf,
   type MarkerLocation,
   type RequestTrack,
   type Schedule,
-} from '../playback/schedule.js';
-import { isRejectedByStore } from '../playback/rejection-stage.js';
-import type { RequestRecord } from '../state/records.js';
-import { isCommittedAt } from './members.js';
+} from '../playback/schedule.ts';
+import { isRejectedByStore } from '../playback/rejection-stage.ts';
+import type { RequestRecord } from '../state/records.ts';
+import { isCommittedAt } from './members.ts';
 
 export interface RequestPosition {
   readonly track: RequestTrack;

@@ -1,9 +1,9 @@
 // Computes the throughput and the median latency of each stage, which are shown when there are too
 // many requests to follow.
-import { requestStages, type RequestStage, type Time } from '../../events.js';
-import type { EventStore } from '../state/event-store.js';
-import type { RequestRecord } from '../state/records.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
+import { requestStages, type RequestStage, type Time } from '../../events.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { RequestRecord } from '../state/records.ts';
+import { lastIndexAtMost } from '../state/monotonic-series.ts';
 
 export interface Throughput {
   readonly perSecond: number;

@@ -1,7 +1,7 @@
 // Computes the timeline's layout for a window size. From top to bottom, the rows are watchers, keys
 // and Raft logs. Columns are log entries, which scroll past a fixed `now` line.
-import { clamp, lerp } from '../playback/animation.js';
-import type { MarkerLocation } from '../playback/schedule.js';
+import { clamp, lerp } from '../playback/animation.ts';
+import type { MarkerLocation } from '../playback/schedule.ts';
 
 export interface Layout {
   /** The size in layout units, which are scaled to fit the window. */

@@ -1,13 +1,13 @@
 // Computes the watcher rows by grouping open watches by user and resource. Only a few fit, so
 // interactive clients come first, followed by watches on the displayed keys.
-import { revisionsIn } from '../state/entry-revisions.js';
-import type { Time } from '../../events.js';
-import { nameInKey } from '../captions/format.js';
-import type { EventStore } from '../state/event-store.js';
-import type { Column, RequestRecord } from '../state/records.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
-import type { TimelineRow } from './key-rows.js';
-import { isInteractive, requesterName } from '../captions/requests.js';
+import { revisionsIn } from '../state/entry-revisions.ts';
+import type { Time } from '../../events.ts';
+import { nameInKey } from '../captions/format.ts';
+import type { EventStore } from '../state/event-store.ts';
+import type { Column, RequestRecord } from '../state/records.ts';
+import { lastIndexAtMost } from '../state/monotonic-series.ts';
+import type { TimelineRow } from './key-rows.ts';
+import { isInteractive, requesterName } from '../captions/requests.ts';
 
 export interface WatcherView {
   readonly id: string;

@@ -1,7 +1,7 @@
 // Looks up the user who wrote a revision, and the change that caused it.
-import { nameInKey } from '../captions/format.js';
-import { requesterName, shortUserName } from '../captions/requests.js';
-import type { EventStore } from '../state/event-store.js';
+import { nameInKey } from '../captions/format.ts';
+import { requesterName, shortUserName } from '../captions/requests.ts';
+import type { EventStore } from '../state/event-store.ts';
 
 /** A change to one key. */
 export interface KeyRevision {

@@ -1,6 +1,6 @@
 // The Events that a reconciler can record, as data.
-import type { Observed } from '../../../apiserver/kinds/objects.js';
-import type { Event as RecordedEvent } from '../../../client/controller/event-recorder.js';
+import type { Observed } from '../../../apiserver/kinds/objects.ts';
+import type { Event as RecordedEvent } from '../../../client/controller/event-recorder.ts';
 
 export interface Event extends RecordedEvent {
   readonly object: Observed;

@@ -1,7 +1,7 @@
 // Decides whether a Pod may run on a Node, by node affinity and by taints and tolerations.
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
-import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
-import type { Node } from '../../../apiserver/kinds/objects.js';
+import { ownValue } from '../../../apiserver/apimachinery/json/json.ts';
+import type { Node } from '../../../apiserver/kinds/objects.ts';
 
 type PodSpec = CoreV1.PodSpec;
 type Taint = CoreV1.Taint;

@@ -1,20 +1,20 @@
 // The parsed objects that all reconcilers share, with indexes. An index is built on first use and
 // is then updated with each change, so that no lookup scans a kind.
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { keyFor } from '../../../apiserver/apimachinery/object-key.ts';
 import {
   labelSelectorFrom,
   type LabelSelector,
-} from '../../../apiserver/apimachinery/selectors/label-selector.js';
-import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { getObject, getStringMap } from '../../../apiserver/apimachinery/field-accessors.ts';
 import {
   controllerOf,
   type Kind,
   type Objects,
   type Observed,
   type Pod,
-} from '../../../apiserver/kinds/objects.js';
-import { findKeyIn, UnknownStateError, unreadableReason } from '../lookup.js';
+} from '../../../apiserver/kinds/objects.ts';
+import { findKeyIn, UnknownStateError, unreadableReason } from '../lookup.ts';
 
 /** Maps an object to the keys under which it is found. It must be a module-level constant. */
 export type Index<T> = (object: T) => readonly string[];

@@ -1,19 +1,19 @@
 // The contract of a reconciler: a function from the observed objects and the time to writes, Events
 // and a requeue time. runner.ts runs it.
-import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { keyFor, keyOf } from '../../../apiserver/apimachinery/object-key.js';
-import type { UserInfo } from '../../../apiserver/apimachinery/user-info.js';
-import type { Event } from './events.js';
-import type { ClusterView } from './object-cache.js';
+import type { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { keyFor, keyOf } from '../../../apiserver/apimachinery/object-key.ts';
+import type { UserInfo } from '../../../apiserver/apimachinery/user-info.ts';
+import type { Event } from './events.ts';
+import type { ClusterView } from './object-cache.ts';
 import {
   controllerOf,
   type Kind,
   type Objects,
   type Observed,
-} from '../../../apiserver/kinds/objects.js';
-import type { Write } from './writes.js';
+} from '../../../apiserver/kinds/objects.ts';
+import type { Write } from './writes.ts';
 
-export { normalEvent, warningEvent, type Event } from './events.js';
+export { normalEvent, warningEvent, type Event } from './events.ts';
 
 export interface ReconcileContext<View = ClusterView> {
   /** Includes the results of all earlier writes for the same key. */

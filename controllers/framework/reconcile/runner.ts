@@ -1,21 +1,21 @@
 // Runs one reconciler for one leadership term: it reconciles the keys that its caller or a timer
 // queues, and carries out each Result through the in-process client. A key stays in progress until
 // the cache reflects its writes, so that a reconciler never creates the same Pod twice.
-import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
-import { sleep, systemClock } from '../../../runtime/time/clock.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import type { WatchCause } from '../../../store/index.js';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { formatTime } from '../../../apiserver/apimachinery/time.js';
-import { controllerUser, isNotFoundOrConflict } from '../client.js';
-import type { ControllerApi } from '../controller-api.js';
-import { stopOnAbort } from '../leader-election.js';
-import { WorkQueue } from '../../../runtime/concurrency/work-queue.js';
-import type { Event, Identity, KeyReconciler, Result } from './reconciler.js';
-import { sendWrite, type Write } from './writes.js';
-import { isUnknownState } from '../lookup.js';
+import { keyFor } from '../../../apiserver/apimachinery/object-key.ts';
+import { sleep, systemClock } from '../../../runtime/time/clock.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
+import type { WatchCause } from '../../../store/index.ts';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { formatTime } from '../../../apiserver/apimachinery/time.ts';
+import { controllerUser, isNotFoundOrConflict } from '../client.ts';
+import type { ControllerApi } from '../controller-api.ts';
+import { stopOnAbort } from '../leader-election.ts';
+import { WorkQueue } from '../../../runtime/concurrency/work-queue.ts';
+import type { Event, Identity, KeyReconciler, Result } from './reconciler.ts';
+import { sendWrite, type Write } from './writes.ts';
+import { isUnknownState } from '../lookup.ts';
 
 /** Labels the timer after which a failed key is reconciled again. */
 export const retryLabel = '(retry)';

@@ -1,13 +1,13 @@
 // Fills an ObjectCache from the informers, parsing each version of an object once.
-import { parseTrustedJson } from '../../../apiserver/apimachinery/json/json.js';
-import { textWithoutManagedFields } from '../../../apiserver/apimachinery/json/metadata-offsets.js';
-import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
-import type { ObjectCache } from './object-cache.js';
-import { apiVersions, isKind, type Kind, type Observed } from '../../../apiserver/kinds/objects.js';
-import type { ControllerApi } from '../controller-api.js';
-import { isUnknownState } from '../lookup.js';
+import { parseTrustedJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { textWithoutManagedFields } from '../../../apiserver/apimachinery/json/metadata-offsets.ts';
+import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { getObject } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { StoredEntry } from '../../../apiserver/storage/cache/entry.ts';
+import type { ObjectCache } from './object-cache.ts';
+import { apiVersions, isKind, type Kind, type Observed } from '../../../apiserver/kinds/objects.ts';
+import type { ControllerApi } from '../controller-api.ts';
+import { isUnknownState } from '../lookup.ts';
 
 export interface SharedInformersOptions {
   readonly api: ControllerApi;

@@ -1,6 +1,6 @@
 // The clock of simulated workloads: the server's clock plus an offset that tests can increase. All
 // its timers share one queue and one timer of the server's clock.
-import type { Clock } from '../../../runtime/time/clock.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
 
 export interface Timer {
   readonly atMs: number;

@@ -1,15 +1,15 @@
 // Starts a reconciler that runs by default. It reads through listers, and its watches see unparsed
 // entries, so the objects that it does not reconcile cost neither CPU time nor memory.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
-import type { InformerEvent } from '../../../apiserver/storage/informer.js';
-import { anyVersion, type Lister } from '../controller-api.js';
-import { stopOnAbort } from '../leader-election.js';
-import { listerFor, type ListedKind } from '../listed-kinds.js';
-import type { ControllerContext } from '../types.js';
-import type { Observed } from '../../../apiserver/kinds/objects.js';
-import type { Identity, ReconcileContext, Result } from './reconciler.js';
-import { Runner } from './runner.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { StoredEntry } from '../../../apiserver/storage/cache/entry.ts';
+import type { InformerEvent } from '../../../apiserver/storage/informer.ts';
+import { anyVersion, type Lister } from '../controller-api.ts';
+import { stopOnAbort } from '../leader-election.ts';
+import { listerFor, type ListedKind } from '../listed-kinds.ts';
+import type { ControllerContext } from '../types.ts';
+import type { Observed } from '../../../apiserver/kinds/objects.ts';
+import type { Identity, ReconcileContext, Result } from './reconciler.ts';
+import { Runner } from './runner.ts';
 
 export type Listers = (kind: ListedKind) => Lister;
 

@@ -1,15 +1,15 @@
 // The writes that a reconciler can request, as data, and how each is sent. A write to an observed
 // object is conditional on the version or UID that the reconciler saw.
-import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import type {
   DeleteOptions,
   LocalClient,
-} from '../../../apiserver/apimachinery/local-client-types.js';
-import { getObject, semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { Observed, Pod } from '../../../apiserver/kinds/objects.js';
-import type { Event } from './events.js';
-import type { ClientOptions } from '../controller-api.js';
+} from '../../../apiserver/apimachinery/local-client-types.ts';
+import { getObject, semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { Observed, Pod } from '../../../apiserver/kinds/objects.ts';
+import type { Event } from './events.ts';
+import type { ClientOptions } from '../controller-api.ts';
 
 export interface WriteEvents {
   /** Receives the object with its stored metadata, which includes a generated name. */

@@ -1,12 +1,12 @@
 // The CronJob controller. A Job is named after its scheduled minute, so it is created only once.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { formatTime } from '../../../apiserver/apimachinery/time.js';
-import { parseSchedule, type Schedule } from '../../../apiserver/kinds/batch/cron-job/schedule.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { formatTime } from '../../../apiserver/apimachinery/time.ts';
+import { parseSchedule, type Schedule } from '../../../apiserver/kinds/batch/cron-job/schedule.ts';
 import {
   controllerReference,
   isTerminating,
   type Objects,
-} from '../../../apiserver/kinds/objects.js';
+} from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -14,11 +14,11 @@ import {
   type Event,
   type ReconcileContext,
   type Result,
-} from '../../framework/reconcile/reconciler.js';
-import { create, remove, updateStatus, type Write } from '../../framework/reconcile/writes.js';
-import { finishedCondition, type Job } from '../job/pods.js';
-import { byAge } from '../ownership.js';
-import { findDueRun, formatLocalTime, nextTimeMs } from './times.js';
+} from '../../framework/reconcile/reconciler.ts';
+import { create, remove, updateStatus, type Write } from '../../framework/reconcile/writes.ts';
+import { finishedCondition, type Job } from '../job/pods.ts';
+import { byAge } from '../ownership.ts';
+import { findDueRun, formatLocalTime, nextTimeMs } from './times.ts';
 
 type CronJob = Objects['CronJob'];
 

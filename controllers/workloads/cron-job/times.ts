@@ -1,7 +1,7 @@
 // Finds the times at which a cron schedule fires. A local time that a daylight saving change skips
 // does not fire, and one that it repeats fires twice.
-import { minuteMs } from '../../../runtime/time/time-units.js';
-import type { FieldValues, Schedule } from '../../../apiserver/kinds/batch/cron-job/schedule.js';
+import { minuteMs } from '../../../runtime/time/time-units.ts';
+import type { FieldValues, Schedule } from '../../../apiserver/kinds/batch/cron-job/schedule.ts';
 
 /** February 29 can be eight years away, and a date such as February 30 never comes. */
 const searchLimitMs = 9 * 365 * 24 * 60 * minuteMs;

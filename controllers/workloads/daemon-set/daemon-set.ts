@@ -1,7 +1,7 @@
 // The DaemonSet controller, which keeps one Pod on each eligible Node.
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
-import { keyOf } from '../../../apiserver/apimachinery/object-key.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { keyOf } from '../../../apiserver/apimachinery/object-key.ts';
 import {
   isPodFinished,
   isPodReady,
@@ -10,7 +10,7 @@ import {
   type Objects,
   type Observed,
   type Pod,
-} from '../../../apiserver/kinds/objects.js';
+} from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -19,9 +19,9 @@ import {
   type Event,
   type ReconcileContext,
   type Result,
-} from '../../framework/reconcile/reconciler.js';
-import { updateStatus } from '../../framework/reconcile/writes.js';
-import { byAge, findDependents, watchOrphans } from '../ownership.js';
+} from '../../framework/reconcile/reconciler.ts';
+import { updateStatus } from '../../framework/reconcile/writes.ts';
+import { byAge, findDependents, watchOrphans } from '../ownership.ts';
 import {
   availabilityOf,
   createPod,
@@ -30,9 +30,9 @@ import {
   maxPodWritesPerPass,
   resolveCount,
   withLabels,
-} from '../pods.js';
-import { pruneHistory, readHistory, revisionLabel } from '../revisions.js';
-import { pinToNode, placementOn, targetNodeOf, withDaemonTolerations } from './placement.js';
+} from '../pods.ts';
+import { pruneHistory, readHistory, revisionLabel } from '../revisions.ts';
+import { pinToNode, placementOn, targetNodeOf, withDaemonTolerations } from './placement.ts';
 
 type DaemonSet = Objects['DaemonSet'];
 

@@ -4,8 +4,8 @@ import {
   findUntoleratedTaint,
   isTolerated,
   matchesNodeAffinity,
-} from '../../framework/reconcile/node-matching.js';
-import type { Node, Pod } from '../../../apiserver/kinds/objects.js';
+} from '../../framework/reconcile/node-matching.ts';
+import type { Node, Pod } from '../../../apiserver/kinds/objects.ts';
 
 export type PodSpec = CoreV1.PodSpec;
 

@@ -1,12 +1,12 @@
 // The Deployment controller. Each pass takes one step of the strategy and reports the status.
-import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
-import { keyFor } from '../../../apiserver/apimachinery/object-key.js';
+import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { keyFor } from '../../../apiserver/apimachinery/object-key.ts';
 import {
   controllerOf,
   findCondition,
   isPodFinished,
   isTerminating,
-} from '../../../apiserver/kinds/objects.js';
+} from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -15,16 +15,16 @@ import {
   type Event,
   type ReconcileContext,
   type Result,
-} from '../../framework/reconcile/reconciler.js';
+} from '../../framework/reconcile/reconciler.ts';
 import {
   create,
   remove,
   update,
   updateStatus,
   type Write,
-} from '../../framework/reconcile/writes.js';
-import { findDependents, watchOrphans } from '../ownership.js';
-import { maxCollisions } from '../pods.js';
+} from '../../framework/reconcile/writes.ts';
+import { findDependents, watchOrphans } from '../ownership.ts';
+import { maxCollisions } from '../pods.ts';
 import {
   buildReplicaSet,
   describeRollout,
@@ -35,9 +35,9 @@ import {
   type Deployment,
   type ReplicaSet,
   type Rollout,
-} from './replica-sets.js';
-import { computeStatus, deadlineMs, isComplete, progressing } from './status.js';
-import { isObserved, planStep, type Step } from './strategy.js';
+} from './replica-sets.ts';
+import { computeStatus, deadlineMs, isComplete, progressing } from './status.ts';
+import { isObserved, planStep, type Step } from './strategy.ts';
 
 /** The Recreate strategy waits for the last Pod of each emptied ReplicaSet to stop. */
 const watchStoppedPods = watchChanges('Pod', (before, after, cluster) => {

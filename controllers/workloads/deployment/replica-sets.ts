@@ -1,10 +1,10 @@
 // A Deployment's ReplicaSets: which one has the current template, and how each is labeled and
 // annotated. kubectl reads the annotations for `rollout history` and `rollout undo`.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
-import { controllerReference, type Objects } from '../../../apiserver/kinds/objects.js';
-import { byAge } from '../ownership.js';
-import { hashTemplate, resolveCount, withLabels, type PodTemplate } from '../pods.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { controllerReference, type Objects } from '../../../apiserver/kinds/objects.ts';
+import { byAge } from '../ownership.ts';
+import { hashTemplate, resolveCount, withLabels, type PodTemplate } from '../pods.ts';
 
 export type Deployment = Objects['Deployment'];
 export type ReplicaSet = Objects['ReplicaSet'];

@@ -1,15 +1,15 @@
 // Computes a Deployment's counters and its Available, Progressing and ReplicaFailure conditions.
-import { getInt } from '../../../apiserver/apimachinery/field-accessors.js';
-import { findCondition, withCondition } from '../../../apiserver/kinds/objects.js';
-import type { ReconcileContext } from '../../framework/reconcile/reconciler.js';
+import { getInt } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { findCondition, withCondition } from '../../../apiserver/kinds/objects.ts';
+import type { ReconcileContext } from '../../framework/reconcile/reconciler.ts';
 import {
   revisionAnnotation,
   sizeOf,
   sumOf,
   type Deployment,
   type Rollout,
-} from './replica-sets.js';
-import type { Step } from './strategy.js';
+} from './replica-sets.ts';
+import type { Step } from './strategy.ts';
 
 type Status = Deployment['status'];
 type Condition = NonNullable<Status['conditions']>[number];

@@ -8,7 +8,7 @@ import {
   sumOf,
   type ReplicaSet,
   type Rollout,
-} from './replica-sets.js';
+} from './replica-sets.ts';
 
 export interface Step {
   readonly sizes: ReadonlyMap<ReplicaSet, number>;

@@ -1,5 +1,5 @@
 // Sets of completion indexes. They are kept as intervals, because a Job can have billions.
-import { parseIndexIntervals, type Interval } from '../../../apiserver/kinds/batch/job/indexes.js';
+import { parseIndexIntervals, type Interval } from '../../../apiserver/kinds/batch/job/indexes.ts';
 
 export type Indexes = readonly Interval[];
 

@@ -1,7 +1,7 @@
 // The Job controller, and the cleanup after Jobs: tracking finalizers and `ttlSecondsAfterFinished`.
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { keyOf } from '../../../apiserver/apimachinery/object-key.js';
-import type { ClusterView } from '../../framework/reconcile/object-cache.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { keyOf } from '../../../apiserver/apimachinery/object-key.ts';
+import type { ClusterView } from '../../framework/reconcile/object-cache.ts';
 import {
   controllerOf,
   findCondition,
@@ -10,7 +10,7 @@ import {
   isTerminating,
   withCondition,
   type Pod,
-} from '../../../apiserver/kinds/objects.js';
+} from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
@@ -19,14 +19,14 @@ import {
   type Event,
   type ReconcileContext,
   type Result,
-} from '../../framework/reconcile/reconciler.js';
-import { patch, remove, updateStatus, type Write } from '../../framework/reconcile/writes.js';
-import { findDependents, watchOrphans } from '../ownership.js';
-import { deletePod, isPodActive, maxPodWritesPerPass } from '../pods.js';
-import { decideOutcome, type Outcome } from './outcome.js';
-import { finishedCondition, isTracked, trackingFinalizer, untrack, type Job } from './pods.js';
-import { findUnreplaced, scaleJob } from './scaling.js';
-import { recordPods, tallyPods, type Tally } from './tally.js';
+} from '../../framework/reconcile/reconciler.ts';
+import { patch, remove, updateStatus, type Write } from '../../framework/reconcile/writes.ts';
+import { findDependents, watchOrphans } from '../ownership.ts';
+import { deletePod, isPodActive, maxPodWritesPerPass } from '../pods.ts';
+import { decideOutcome, type Outcome } from './outcome.ts';
+import { finishedCondition, isTracked, trackingFinalizer, untrack, type Job } from './pods.ts';
+import { findUnreplaced, scaleJob } from './scaling.ts';
+import { recordPods, tallyPods, type Tally } from './tally.ts';
 
 type Status = Job['status'];
 

@@ -1,11 +1,11 @@
 // Decides whether a Job has succeeded or failed. The first decision is final.
-import { countIndexes } from '../../../apiserver/kinds/batch/job/indexes.js';
-import { getInt, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isPodFinished, type Pod } from '../../../apiserver/kinds/objects.js';
-import { isPodActive } from '../pods.js';
-import { parseIndexes, unionOf } from './indexes.js';
-import { applyFailurePolicy, containerStatusesOf, findTrueCondition, type Job } from './pods.js';
-import type { Tally } from './tally.js';
+import { countIndexes } from '../../../apiserver/kinds/batch/job/indexes.ts';
+import { getInt, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { isPodFinished, type Pod } from '../../../apiserver/kinds/objects.ts';
+import { isPodActive } from '../pods.ts';
+import { parseIndexes, unionOf } from './indexes.ts';
+import { applyFailurePolicy, containerStatusesOf, findTrueCondition, type Job } from './pods.ts';
+import type { Tally } from './tally.ts';
 
 /** The condition that announces a Job's end while its Pods are still being stopped. */
 export interface Outcome {

@@ -5,9 +5,9 @@ import {
   isTerminating,
   type Objects,
   type Pod,
-} from '../../../apiserver/kinds/objects.js';
-import { patch, type Write } from '../../framework/reconcile/writes.js';
-import { withLabels, type PodTemplate } from '../pods.js';
+} from '../../../apiserver/kinds/objects.ts';
+import { patch, type Write } from '../../framework/reconcile/writes.ts';
+import { withLabels, type PodTemplate } from '../pods.ts';
 
 export type Job = Objects['Job'];
 

@@ -1,10 +1,10 @@
 // Creates and deletes the Pods of a Job that has no outcome yet, with back-off after failures.
-import { isPodFinished, isPodReady, isTerminating } from '../../../apiserver/kinds/objects.js';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import type { Write } from '../../framework/reconcile/writes.js';
-import { byAge } from '../ownership.js';
-import { createPod, isPodActive, maxPodWritesPerPass } from '../pods.js';
-import { hasIndex, missingIndexes, toIndexes, unionOf } from './indexes.js';
+import { isPodFinished, isPodReady, isTerminating } from '../../../apiserver/kinds/objects.ts';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import type { Write } from '../../framework/reconcile/writes.ts';
+import { byAge } from '../ownership.ts';
+import { createPod, isPodActive, maxPodWritesPerPass } from '../pods.ts';
+import { hasIndex, missingIndexes, toIndexes, unionOf } from './indexes.ts';
 import {
   applyFailurePolicy,
   awaitsTermination,
@@ -17,8 +17,8 @@ import {
   trackedTemplate,
   type IndexFailures,
   type Job,
-} from './pods.js';
-import type { Tally } from './tally.js';
+} from './pods.ts';
+import type { Tally } from './tally.ts';
 
 export interface Scaling {
   readonly surplus: readonly Pod[];

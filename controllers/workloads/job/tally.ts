@@ -1,10 +1,10 @@
 // Counts each finished Pod of a Job exactly once, in three steps that can be interrupted: its UID
 // goes into `status.uncountedTerminatedPods`, its finalizer is removed, and the counter goes up.
-import { countIndexes } from '../../../apiserver/kinds/batch/job/indexes.js';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { maxPodWritesPerPass } from '../pods.js';
-import { formatIndexes, hasIndex, parseIndexes, toIndexes, unionOf } from './indexes.js';
-import type { Indexes } from './indexes.js';
+import { countIndexes } from '../../../apiserver/kinds/batch/job/indexes.ts';
+import type { Pod } from '../../../apiserver/kinds/objects.ts';
+import { maxPodWritesPerPass } from '../pods.ts';
+import { formatIndexes, hasIndex, parseIndexes, toIndexes, unionOf } from './indexes.ts';
+import type { Indexes } from './indexes.ts';
 import {
   applyFailurePolicy,
   earlierFailures,
@@ -13,7 +13,7 @@ import {
   isIndexed,
   isTracked,
   type Job,
-} from './pods.js';
+} from './pods.ts';
 
 /** The results of a Job's Pods, including those that its status does not have yet. */
 export interface Tally {

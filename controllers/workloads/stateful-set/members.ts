@@ -1,15 +1,15 @@
 // The identity of a StatefulSet's Pods: their ordinals, names and PersistentVolumeClaims.
-import type { KubeObject, OwnerReference } from '../../../apiserver/apimachinery/kube-object.js';
-import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { ClusterView } from '../../framework/reconcile/object-cache.js';
+import type { KubeObject, OwnerReference } from '../../../apiserver/apimachinery/kube-object.ts';
+import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.ts';
+import type { ClusterView } from '../../framework/reconcile/object-cache.ts';
 import {
   controllerOf,
   controllerReference,
   isTerminating,
   type Objects,
   type Pod,
-} from '../../../apiserver/kinds/objects.js';
-import { normalEvent, warningEvent } from '../../framework/reconcile/reconciler.js';
+} from '../../../apiserver/kinds/objects.ts';
+import { normalEvent, warningEvent } from '../../framework/reconcile/reconciler.ts';
 import {
   create,
   patch,
@@ -17,9 +17,9 @@ import {
   update,
   type Write,
   type WriteEvents,
-} from '../../framework/reconcile/writes.js';
-import { buildPod, withLabels } from '../pods.js';
-import { revisionLabel, templateOf, type Revision } from '../revisions.js';
+} from '../../framework/reconcile/writes.ts';
+import { buildPod, withLabels } from '../pods.ts';
+import { revisionLabel, templateOf, type Revision } from '../revisions.ts';
 
 export type StatefulSet = Objects['StatefulSet'];
 type Claim = Objects['PersistentVolumeClaim'];

@@ -1,24 +1,24 @@
 // The StatefulSet controller, which keeps one Pod for each ordinal and replaces them in order.
-import { keyFor, keyOf } from '../../../apiserver/apimachinery/object-key.js';
-import type { ClusterView, Index } from '../../framework/reconcile/object-cache.js';
+import { keyFor, keyOf } from '../../../apiserver/apimachinery/object-key.ts';
+import type { ClusterView, Index } from '../../framework/reconcile/object-cache.ts';
 import {
   isPodFinished,
   isPodReady,
   isTerminating,
   type Observed,
   type Pod,
-} from '../../../apiserver/kinds/objects.js';
+} from '../../../apiserver/kinds/objects.ts';
 import {
   reconcilerFor,
   watch,
   watchChanges,
   type ReconcileContext,
   type Result,
-} from '../../framework/reconcile/reconciler.js';
-import { updateStatus, type Write } from '../../framework/reconcile/writes.js';
-import { findDependents, watchOrphans } from '../ownership.js';
-import { availabilityOf, isPodActive, maxPodWritesPerPass, resolveCount } from '../pods.js';
-import { pruneHistory, readHistory, revisionLabel, type Revision } from '../revisions.js';
+} from '../../framework/reconcile/reconciler.ts';
+import { updateStatus, type Write } from '../../framework/reconcile/writes.ts';
+import { findDependents, watchOrphans } from '../ownership.ts';
+import { availabilityOf, isPodActive, maxPodWritesPerPass, resolveCount } from '../pods.ts';
+import { pruneHistory, readHistory, revisionLabel, type Revision } from '../revisions.ts';
 import {
   claimPrefixes,
   createMember,
@@ -26,7 +26,7 @@ import {
   parseOrdinal,
   repairMember,
   type StatefulSet,
-} from './members.js';
+} from './members.ts';
 
 interface State {
   readonly cluster: ClusterView;

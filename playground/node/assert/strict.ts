@@ -1,2 +1,2 @@
 // node:assert/strict for a browser.
-export { default } from '../../../console/ui/lab/browser-assert.js';
+export { default } from '../../../console/ui/lab/browser-assert.ts';

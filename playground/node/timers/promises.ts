@@ -1,5 +1,5 @@
 // node:timers/promises for a browser.
-import * as timers from '../timers.js';
+import * as timers from '../timers.ts';
 
 export const setImmediate = (): Promise<void> =>
   new Promise((resolve) => {

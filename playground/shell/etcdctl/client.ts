@@ -1,6 +1,6 @@
 // Sends the calls of one etcdctl command to its endpoints.
-import type { EtcdMethod, EtcdRequest, EtcdResponse } from '../../cluster/etcd-protocol.js';
-import type { ShellHost } from '../types.js';
+import type { EtcdMethod, EtcdRequest, EtcdResponse } from '../../cluster/etcd-protocol.ts';
+import type { ShellHost } from '../types.ts';
 
 export interface EtcdClientOptions {
   readonly endpoints: readonly string[];

@@ -1,9 +1,9 @@
 // The definition of one command of the page's etcdctl.
-import type { FlagTable, Parsed } from '../../../runtime/options/flag-parser.js';
-import type { ProgramContext } from '../program.js';
-import type { ShellHost } from '../types.js';
-import type { EtcdClient } from './client.js';
-import { formatOutput, type Output, type OutputOptions } from './output.js';
+import type { FlagTable, Parsed } from '../../../runtime/options/flag-parser.ts';
+import type { ProgramContext } from '../program.ts';
+import type { ShellHost } from '../types.ts';
+import type { EtcdClient } from './client.ts';
+import { formatOutput, type Output, type OutputOptions } from './output.ts';
 
 /** Runs another program of the shell, and returns its exit code. */
 export type RunProgram = (

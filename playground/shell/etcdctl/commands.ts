@@ -1,20 +1,20 @@
 // The commands of the page's etcdctl.
-import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { printable } from '../../../runtime/text/sanitize.js';
-import { linesOf, readAll } from '../pipe.js';
-import { requireStdin } from '../program.js';
-import { command, print, type EtcdctlCommand } from './command.js';
-import { concurrencyCommands } from './concurrency-commands.js';
-import { EtcdctlError } from './errors.js';
-import { leaseCommands } from './lease-commands.js';
-import { maintenanceCommands } from './maintenance-commands.js';
-import { memberCommands } from './member-commands.js';
-import { delFlags, getFlags, parseDel, parseGet, parsePut, putFlags } from './operations.js';
-import { deleteOutput, putOutput, rangeOutput, txnOutput } from './output.js';
-import { snapshotCommands } from './snapshot-commands.js';
-import { readTxn } from './txn-input.js';
-import { watch } from './watch-command.js';
+import { switchFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { printable } from '../../../runtime/text/sanitize.ts';
+import { linesOf, readAll } from '../pipe.ts';
+import { requireStdin } from '../program.ts';
+import { command, print, type EtcdctlCommand } from './command.ts';
+import { concurrencyCommands } from './concurrency-commands.ts';
+import { EtcdctlError } from './errors.ts';
+import { leaseCommands } from './lease-commands.ts';
+import { maintenanceCommands } from './maintenance-commands.ts';
+import { memberCommands } from './member-commands.ts';
+import { delFlags, getFlags, parseDel, parseGet, parsePut, putFlags } from './operations.ts';
+import { deleteOutput, putOutput, rangeOutput, txnOutput } from './output.ts';
+import { snapshotCommands } from './snapshot-commands.ts';
+import { readTxn } from './txn-input.ts';
+import { watch } from './watch-command.ts';
 
 /** The prefixes of kube-apiserver that differ from the resource's name, with those of frontdesk. */
 const renamedPrefixes = Object.entries({

@@ -1,15 +1,15 @@
 // `etcdctl lock` and `etcdctl elect`. Both are a queue of keys under one prefix: each client adds a
 // key with a lease of its own, and the key with the lowest create revision is first.
-import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { KeyRange, RangeQuery } from '../../../store/kv.js';
-import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
-import type { EtcdClient } from './client.js';
-import { command, print, type CommandContext } from './command.js';
-import { EtcdctlError } from './errors.js';
-import { keepAlive } from './lease-commands.js';
-import { numberFlag, parseKeyRange } from './operations.js';
-import { rangeOutput } from './output.js';
+import { switchFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { KeyRange, RangeQuery } from '../../../store/kv.ts';
+import type { EtcdResponse } from '../../cluster/etcd-protocol.ts';
+import type { EtcdClient } from './client.ts';
+import { command, print, type CommandContext } from './command.ts';
+import { EtcdctlError } from './errors.ts';
+import { keepAlive } from './lease-commands.ts';
+import { numberFlag, parseKeyRange } from './operations.ts';
+import { rangeOutput } from './output.ts';
 
 const defaultLockTtlSeconds = 10;
 const electionTtlSeconds = 60;

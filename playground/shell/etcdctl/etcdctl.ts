@@ -1,22 +1,22 @@
 // The `etcdctl` and `etcdutl` commands of the shell. This finds the subcommand, and applies the
 // global flags.
-import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { describeFlags } from '../../../cluster/flags/parser/help.js';
-import { durationIn, list } from '../../../cluster/flags/parser/value-parsers.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { parseArguments } from '../../../runtime/options/flag-parser.js';
-import { didYouMean } from '../../../runtime/text/suggest.js';
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import { clusterVersion, etcdVersion } from '../../../store/etcd-server/version.js';
-import { defaultEndpoint } from '../../cluster/etcd-protocol.js';
-import type { ProgramContext } from '../program.js';
-import type { ShellHost } from '../types.js';
-import { EtcdClient } from './client.js';
-import type { EtcdctlCommand, RunProgram } from './command.js';
-import { commands } from './commands.js';
-import { EtcdctlError, exitCodes } from './errors.js';
-import { parseKeyRange } from './operations.js';
-import { formats } from './output.js';
+import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { describeFlags } from '../../../cluster/flags/parser/help.ts';
+import { durationIn, list } from '../../../cluster/flags/parser/value-parsers.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { parseArguments } from '../../../runtime/options/flag-parser.ts';
+import { didYouMean } from '../../../runtime/text/suggest.ts';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { clusterVersion, etcdVersion } from '../../../store/etcd-server/version.ts';
+import { defaultEndpoint } from '../../cluster/etcd-protocol.ts';
+import type { ProgramContext } from '../program.ts';
+import type { ShellHost } from '../types.ts';
+import { EtcdClient } from './client.ts';
+import type { EtcdctlCommand, RunProgram } from './command.ts';
+import { commands } from './commands.ts';
+import { EtcdctlError, exitCodes } from './errors.ts';
+import { parseKeyRange } from './operations.ts';
+import { formats } from './output.ts';
 
 const maxTimeoutMs = 86_400_000;
 const maxHelpColumns = 100;

@@ -1,11 +1,11 @@
 // The `lease` commands of the page's etcdctl.
-import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { sleep, systemClock } from '../../../runtime/time/clock.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
-import type { EtcdClient } from './client.js';
-import { command, print } from './command.js';
-import { EtcdctlError } from './errors.js';
+import { switchFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { sleep, systemClock } from '../../../runtime/time/clock.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import type { EtcdResponse } from '../../cluster/etcd-protocol.ts';
+import type { EtcdClient } from './client.ts';
+import { command, print } from './command.ts';
+import { EtcdctlError } from './errors.ts';
 import {
   formatLeaseId,
   grantOutput,
@@ -13,8 +13,8 @@ import {
   leasesOutput,
   revokeOutput,
   timeToLiveOutput,
-} from './lease-output.js';
-import { parseLeaseId } from './operations.js';
+} from './lease-output.ts';
+import { parseLeaseId } from './operations.ts';
 
 const retryMs = 500;
 /** etcd's client waits for the first renewal for a second more than its dial timeout. */

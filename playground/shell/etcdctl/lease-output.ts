@@ -1,7 +1,7 @@
 // The output of etcdctl 3.4's `lease` commands. Their JSON has the header's fields at its top level.
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
-import { field, headerFields, PlainJson, type Output } from './output.js';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { EtcdResponse } from '../../cluster/etcd-protocol.ts';
+import { field, headerFields, PlainJson, type Output } from './output.ts';
 
 export const formatLeaseId = (id: bigint): string => id.toString(16).padStart(16, '0');
 

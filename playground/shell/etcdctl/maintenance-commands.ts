@@ -1,10 +1,10 @@
 // The commands of the page's etcdctl that concern members, and not keys.
-import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import { command, print, type CommandContext } from './command.js';
-import { EtcdctlError, exitCodes } from './errors.js';
-import { numberFlag } from './operations.js';
+import { switchFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { command, print, type CommandContext } from './command.ts';
+import { EtcdctlError, exitCodes } from './errors.ts';
+import { numberFlag } from './operations.ts';
 import {
   alarmNameOf,
   alarmsOutput,
@@ -12,7 +12,7 @@ import {
   healthOutput,
   statusOutput,
   type EndpointHealth,
-} from './output.js';
+} from './output.ts';
 
 const clusterFlags = { cluster: switchFlag('Use every member, instead of --endpoints.') };
 

@@ -1,10 +1,10 @@
 // The commands of the page's etcdctl that list and change the members.
-import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
-import { command, print } from './command.js';
-import { EtcdctlError } from './errors.js';
-import { getFlags, isLinearizable } from './operations.js';
-import { headerFields, membersOutput, type Output } from './output.js';
+import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import type { EtcdResponse } from '../../cluster/etcd-protocol.ts';
+import { command, print } from './command.ts';
+import { EtcdctlError } from './errors.ts';
+import { getFlags, isLinearizable } from './operations.ts';
+import { headerFields, membersOutput, type Output } from './output.ts';
 
 const formatId = (id = 0n): string => id.toString(16).padStart(16);
 

@@ -1,8 +1,8 @@
 // Turns the arguments of get, put and del into operations, alone or as the lines of a transaction.
-import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { integerIn } from '../../../cluster/flags/parser/value-parsers.js';
-import type { Flag, Parsed } from '../../../runtime/options/flag-parser.js';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
+import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { integerIn } from '../../../cluster/flags/parser/value-parsers.ts';
+import type { Flag, Parsed } from '../../../runtime/options/flag-parser.ts';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
 import {
   prefixEnd,
   unbounded,
@@ -11,8 +11,8 @@ import {
   type PutOp,
   type RangeOp,
   type SortTarget,
-} from '../../../store/kv.js';
-import { EtcdctlError } from './errors.js';
+} from '../../../store/kv.ts';
+import { EtcdctlError } from './errors.ts';
 
 export const numberFlag = (value: string, help: string): Flag<number> => ({
   ...textFlag(value, help),

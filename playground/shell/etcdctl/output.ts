@@ -1,8 +1,8 @@
 // The output formats of etcdctl 3.4. Each function describes one kind of response in all of them.
-import { formatBytes } from '../../../runtime/text/format-bytes.js';
-import { formatTable } from '../../../cli/commands/snapshot-table.js';
-import { decodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
+import { formatBytes } from '../../../runtime/text/format-bytes.ts';
+import { formatTable } from '../../../cli/commands/snapshot-table.ts';
+import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { EtcdResponse } from '../../cluster/etcd-protocol.ts';
 
 export const formats = ['simple', 'json', 'fields', 'table'] as const;
 

@@ -1,12 +1,12 @@
 // The commands of the page's etcdctl and etcdutl that save, read and restore a snapshot.
-import { describeBackup } from '../../../cli/commands/snapshot-table.js';
-import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { openBytes } from '../../../store/backup/byte-source.js';
-import { statusOfSource } from '../../../store/backup/status.js';
-import { etcdManifestPath } from '../etcd-pod.js';
-import { command } from './command.js';
-import { EtcdctlError } from './errors.js';
-import { integerIn } from '../../../cluster/flags/parser/value-parsers.js';
+import { describeBackup } from '../../../cli/commands/snapshot-table.ts';
+import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { openBytes } from '../../../store/backup/byte-source.ts';
+import { statusOfSource } from '../../../store/backup/status.ts';
+import { etcdManifestPath } from '../etcd-pod.ts';
+import { command } from './command.ts';
+import { EtcdctlError } from './errors.ts';
+import { integerIn } from '../../../cluster/flags/parser/value-parsers.ts';
 
 function fileOf([file, extra]: readonly string[], error: string): string {
   if (file === undefined || extra !== undefined) throw new EtcdctlError('badArguments', error);

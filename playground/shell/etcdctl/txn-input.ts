@@ -6,11 +6,11 @@
 //
 //   get stock
 //
-import { parseArguments } from '../../../runtime/options/flag-parser.js';
-import { encodeUtf8 } from '../../../runtime/text/utf8.js';
-import type { Compare, CompareResult, Op, Txn } from '../../../store/kv.js';
-import { EtcdctlError } from './errors.js';
-import { delFlags, getFlags, parseDel, parseGet, parsePut, putFlags } from './operations.js';
+import { parseArguments } from '../../../runtime/options/flag-parser.ts';
+import { encodeUtf8 } from '../../../runtime/text/utf8.ts';
+import type { Compare, CompareResult, Op, Txn } from '../../../store/kv.ts';
+import { EtcdctlError } from './errors.ts';
+import { delFlags, getFlags, parseDel, parseGet, parsePut, putFlags } from './operations.ts';
 
 /** @param prompt Receives the heading of each block before it is read. */
 export async function readTxn(

@@ -1,16 +1,16 @@
 // `etcdctl watch`. With -i, each typed line starts another watch.
-import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { parseArguments, type Parsed } from '../../../runtime/options/flag-parser.js';
-import { StoreError } from '../../../store/errors.js';
-import type { WatchQuery } from '../../../store/kv.js';
-import { linesOf } from '../pipe.js';
-import { requireStdin } from '../program.js';
-import { command, print, type CommandContext } from './command.js';
-import { EtcdctlError } from './errors.js';
-import { numberFlag, parseKeyRange, prefixFlag } from './operations.js';
-import { watchOutput } from './output.js';
-import { splitWords } from './txn-input.js';
+import { switchFlag } from '../../../cluster/flags/parser/flag-builders.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { parseArguments, type Parsed } from '../../../runtime/options/flag-parser.ts';
+import { StoreError } from '../../../store/errors.ts';
+import type { WatchQuery } from '../../../store/kv.ts';
+import { linesOf } from '../pipe.ts';
+import { requireStdin } from '../program.ts';
+import { command, print, type CommandContext } from './command.ts';
+import { EtcdctlError } from './errors.ts';
+import { numberFlag, parseKeyRange, prefixFlag } from './operations.ts';
+import { watchOutput } from './output.ts';
+import { splitWords } from './txn-input.ts';
 
 const watchFlags = {
   prefix: prefixFlag,

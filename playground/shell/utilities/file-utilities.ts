@@ -1,9 +1,9 @@
 // The utilities for files and directories.
 import { posix } from 'node:path';
-import { homeDirectory, type Files } from '../files.js';
-import type { ProgramContext } from '../program.js';
-import { ShellError } from '../syntax.js';
-import { ArgumentError, print, printLines, type Call, type UtilityTable } from './utility.js';
+import { homeDirectory, type Files } from '../files.ts';
+import type { ProgramContext } from '../program.ts';
+import { ShellError } from '../syntax.ts';
+import { ArgumentError, print, printLines, type Call, type UtilityTable } from './utility.ts';
 
 export const fileUtilities: UtilityTable = {
   cd: {

@@ -1,9 +1,9 @@
 // The part of jq that recipes use to pick a field, as in `.[0].Status.header.revision`.
-import { parseJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { readAll } from '../pipe.js';
-import { ShellError } from '../syntax.js';
-import { ArgumentError, inputOf, printLines, type Utility } from './utility.js';
+import { parseJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { readAll } from '../pipe.ts';
+import { ShellError } from '../syntax.ts';
+import { ArgumentError, inputOf, printLines, type Utility } from './utility.ts';
 
 const stepPattern = /\.[A-Za-z_]\w*|\[\d*\]/g;
 const pathPattern = new RegExp(`^(?:\\.(?=\\[|$)|(?=\\.))(?:${stepPattern.source})*$`);

@@ -1,7 +1,7 @@
 // The utilities that select, split, sort and count lines.
-import { compareAscending } from '../../../runtime/collections/compare.js';
-import type { ProgramContext } from '../program.js';
-import { ShellError } from '../syntax.js';
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import type { ProgramContext } from '../program.ts';
+import { ShellError } from '../syntax.ts';
 import {
   ArgumentError,
   countOf,
@@ -11,7 +11,7 @@ import {
   toRegExp,
   type Call,
   type UtilityTable,
-} from './utility.js';
+} from './utility.ts';
 
 // Every file is read as text, which is what -a asks for.
 const grepOptions = 'acEioqvwe:A:B:';

@@ -1,12 +1,12 @@
 // The few Unix utilities that the lessons and public tutorials use, with only their common options.
 import { setTimeout as delay } from 'node:timers/promises';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { readAll } from '../pipe.js';
-import { requireStdin, type Program, type ProgramContext } from '../program.js';
-import { ShellError } from '../syntax.js';
-import { fileUtilities } from './file-utilities.js';
-import { jq } from './jq.js';
-import { lineUtilities } from './line-utilities.js';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { readAll } from '../pipe.ts';
+import { requireStdin, type Program, type ProgramContext } from '../program.ts';
+import { ShellError } from '../syntax.ts';
+import { fileUtilities } from './file-utilities.ts';
+import { jq } from './jq.ts';
+import { lineUtilities } from './line-utilities.ts';
 import {
   ArgumentError,
   inputOf,
@@ -15,7 +15,7 @@ import {
   toProgram,
   type Call,
   type UtilityTable,
-} from './utility.js';
+} from './utility.ts';
 
 const maxSequenceLength = 999_999;
 

@@ -1,7 +1,7 @@
 // The option parser, input readers and regular expressions that the Unix utilities share.
-import { linesOf } from '../pipe.js';
-import { requireStdin, type Input, type Program, type ProgramContext } from '../program.js';
-import { ShellError } from '../syntax.js';
+import { linesOf } from '../pipe.ts';
+import { requireStdin, type Input, type Program, type ProgramContext } from '../program.ts';
+import { ShellError } from '../syntax.ts';
 
 /** The options and operands of one call. */
 export interface Call {

@@ -11,10 +11,10 @@ import {
   connect as connectTls,
   type PeerCertificate,
 } from 'node:tls';
-import { hostAndPort } from '../../../runtime/net/host-and-port.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { TlsRules } from '../../../runtime/net/listen.js';
-import { clientTlsOptions, serverNameOf } from '../../../runtime/net/tls-options.js';
+import { hostAndPort } from '../../../runtime/net/host-and-port.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { TlsRules } from '../../../runtime/net/listen.ts';
+import { clientTlsOptions, serverNameOf } from '../../../runtime/net/tls-options.ts';
 
 /** Certificates and keys are PEM-encoded. */
 export interface PeerTls extends TlsRules {

@@ -9,8 +9,8 @@ import {
   PeerCallError,
   unavailable,
   type Connection,
-} from './connection.js';
-import { methods } from './service.js';
+} from './connection.ts';
+import { methods } from './service.ts';
 
 const termBytes = 8;
 const responseFrameBytes = grpcPrefixBytes + 1;

@@ -13,19 +13,19 @@ import {
   type StatusObject,
 } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
-import { StoreError } from '../../errors.js';
-import { historiesConflict } from '../../state/history-id.js';
+import { StoreError } from '../../errors.ts';
+import { historiesConflict } from '../../state/history-id.ts';
 import {
   http2ServersOf,
   ignoreAbortedStreams,
-} from '../../../runtime/net/http2-aborted-streams.js';
-import { listenTo, type Listeners, type ListenOptions } from '../../../runtime/net/listen.js';
-import type { MemberId, Message } from '../raft/message.js';
-import type { LogIdentity } from '../wal/record.js';
-import type { PeerRequest } from '../peer-request.js';
-import type { ForwardOutcome, TransportHandlers } from '../transport.js';
-import { decodeForwardRequest } from './forward-stream.js';
-import { decodeMessages } from './message-codec.js';
+} from '../../../runtime/net/http2-aborted-streams.ts';
+import { listenTo, type Listeners, type ListenOptions } from '../../../runtime/net/listen.ts';
+import type { MemberId, Message } from '../raft/message.ts';
+import type { LogIdentity } from '../wal/record.ts';
+import type { PeerRequest } from '../peer-request.ts';
+import type { ForwardOutcome, TransportHandlers } from '../transport.ts';
+import { decodeForwardRequest } from './forward-stream.ts';
+import { decodeMessages } from './message-codec.ts';
 import {
   versionMetadata,
   dataLossStatus,
@@ -44,8 +44,8 @@ import {
   parseUrlsHeader,
   type PeerResponse,
   type KnownMembers,
-} from './service.js';
-import { packr } from '../msgpack.js';
+} from './service.ts';
+import { packr } from '../msgpack.ts';
 
 export interface PeerListenerDeps extends KnownMembers {
   readonly self: LogIdentity;

@@ -2,7 +2,7 @@
 // integers); member IDs and read contexts are uint64. A frame is a sequence of messages. Decoded
 // entries reference the frame's memory.
 import { Buffer } from 'node:buffer';
-import type { Entry, KnownCommit, MemberId, Message, SnapshotMetadata } from '../raft/message.js';
+import type { Entry, KnownCommit, MemberId, Message, SnapshotMetadata } from '../raft/message.ts';
 
 /** A message type is encoded as its index in this list. */
 const types = [

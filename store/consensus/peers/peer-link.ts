@@ -4,20 +4,20 @@
 // unreachable. A broken or silent connection is replaced.
 import type { Buffer } from 'node:buffer';
 import type { ClientHttp2Stream } from 'node:http2';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { olderReleaseAdvice } from '../../recovery-advice.js';
-import type { MemberId, Message } from '../raft/message.js';
-import type { LogIdentity } from '../wal/record.js';
-import type { SnapshotMessage } from '../transport.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { olderReleaseAdvice } from '../../recovery-advice.ts';
+import type { MemberId, Message } from '../raft/message.ts';
+import type { LogIdentity } from '../wal/record.ts';
+import type { SnapshotMessage } from '../transport.ts';
 import {
   PeerCallError,
   Connection,
   encodeGrpcFrame,
   unavailable,
   type PeerTls,
-} from './connection.js';
-import { ForwardStream } from './forward-stream.js';
-import { encodeMessages, estimateMessageBytes } from './message-codec.js';
+} from './connection.ts';
+import { ForwardStream } from './forward-stream.ts';
+import { encodeMessages, estimateMessageBytes } from './message-codec.ts';
 import {
   maxFrameBytes,
   identityHeaders,
@@ -29,8 +29,8 @@ import {
   methods,
   startedHeader,
   urlsHeader,
-} from './service.js';
-import { streamSnapshot } from './snapshot-call.js';
+} from './service.ts';
+import { streamSnapshot } from './snapshot-call.ts';
 
 export interface PeerLinkDeps {
   readonly self: LogIdentity;

@@ -4,27 +4,27 @@
 // a removed member are rejected.
 import type { Server } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { StoreError, storeErrorCodes } from '../../errors.js';
-import type { ListenerTls, Listeners } from '../../../runtime/net/listen.js';
-import { defaultElectionMs } from '../limits.js';
-import type { MemberId, Message } from '../raft/message.js';
-import type { LogIdentity } from '../wal/record.js';
-import type { PeerReply, PeerRequest } from '../peer-request.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { StoreError, storeErrorCodes } from '../../errors.ts';
+import type { ListenerTls, Listeners } from '../../../runtime/net/listen.ts';
+import { defaultElectionMs } from '../limits.ts';
+import type { MemberId, Message } from '../raft/message.ts';
+import type { LogIdentity } from '../wal/record.ts';
+import type { PeerReply, PeerRequest } from '../peer-request.ts';
 import type {
   ForwardOutcome,
   Peer,
   SnapshotMessage,
   Transport,
   TransportHandlers,
-} from '../transport.js';
-import { buildServer, listen } from './listener.js';
-import { Connection, type PeerTls } from './connection.js';
-import { PeerLink } from './peer-link.js';
-import { packr } from '../msgpack.js';
-import { methods, outcomes, type PeerResponse } from './service.js';
+} from '../transport.ts';
+import { buildServer, listen } from './listener.ts';
+import { Connection, type PeerTls } from './connection.ts';
+import { PeerLink } from './peer-link.ts';
+import { packr } from '../msgpack.ts';
+import { methods, outcomes, type PeerResponse } from './service.ts';
 
-export type { PeerTls } from './connection.js';
+export type { PeerTls } from './connection.ts';
 
 export interface PeersOptions {
   /** Port 0 picks a free port. If the list is empty, peers cannot reach this member. */

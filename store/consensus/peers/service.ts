@@ -12,14 +12,14 @@ import {
   type StatusObject,
 } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
-import type { StoreErrorCode } from '../../errors.js';
-import { olderReleaseAdvice } from '../../recovery-advice.js';
-import { scaleToElection } from '../limits.js';
-import type { MemberId } from '../raft/message.js';
-import type { LogIdentity } from '../wal/record.js';
-import type { PeerReply } from '../peer-request.js';
-import type { ForwardOutcome } from '../transport.js';
-import type { PeerCallError } from './connection.js';
+import type { StoreErrorCode } from '../../errors.ts';
+import { olderReleaseAdvice } from '../../recovery-advice.ts';
+import { scaleToElection } from '../limits.ts';
+import type { MemberId } from '../raft/message.ts';
+import type { LogIdentity } from '../wal/record.ts';
+import type { PeerReply } from '../peer-request.ts';
+import type { ForwardOutcome } from '../transport.ts';
+import type { PeerCallError } from './connection.ts';
 
 export type PeerResponse = { readonly reply: PeerReply } | { readonly error: StoreErrorCode };
 

@@ -1,8 +1,8 @@
 // Streams a snapshot to a peer with backpressure: first the Raft message, then the data chunks.
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { SnapshotMessage } from '../transport.js';
-import { cancelCall, encodeGrpcFrame, type OpenCall } from './connection.js';
-import { encodeMessages } from './message-codec.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { SnapshotMessage } from '../transport.ts';
+import { cancelCall, encodeGrpcFrame, type OpenCall } from './connection.ts';
+import { encodeMessages } from './message-codec.ts';
 
 const timeoutMs = 3_600_000;
 

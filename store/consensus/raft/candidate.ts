@@ -5,11 +5,11 @@
 // Unlike in the paper, vote requests and replies carry the sender's commit index. Without a leader,
 // that is the only way for a member to learn that a membership change is committed.
 
-import { countVotes } from './quorum.js';
-import { noMember } from './message.js';
-import { adoptCommitIndex, getCommitPosition } from './votes.js';
-import type { Campaign, Core, RoleBehavior } from './core.js';
-import type { MemberId, Message, Role } from './message.js';
+import { countVotes } from './quorum.ts';
+import { noMember } from './message.ts';
+import { adoptCommitIndex, getCommitPosition } from './votes.ts';
+import type { Campaign, Core, RoleBehavior } from './core.ts';
+import type { MemberId, Message, Role } from './message.ts';
 
 type VoteReply = Message & { type: 'vote-reply' | 'pre-vote-reply' };
 

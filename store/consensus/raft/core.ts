@@ -2,9 +2,9 @@
 // role updates this state and requests transitions, which raft.ts performs.
 
 import assert from 'node:assert/strict';
-import { ReplicatedLog } from './log.js';
-import { changeMembership } from './membership.js';
-import { noMember } from './message.js';
+import { ReplicatedLog } from './log.ts';
+import { changeMembership } from './membership.ts';
+import { noMember } from './message.ts';
 import type {
   ConfChange,
   Entry,
@@ -16,7 +16,7 @@ import type {
   ReadState,
   Role,
   StableLog,
-} from './message.js';
+} from './message.ts';
 
 type WithoutEnvelope<M> = M extends Message ? Omit<M, 'from' | 'to' | 'term'> : never;
 export type MessageBody = WithoutEnvelope<Message>;

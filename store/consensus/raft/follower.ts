@@ -2,9 +2,9 @@
 // (Raft §5.2, §5.3).
 
 import assert from 'node:assert/strict';
-import { ForwardedReadIndex } from './forwarded-read-index.js';
-import type { Core, MessageBody, RoleBehavior } from './core.js';
-import type { Message, SnapshotMetadata } from './message.js';
+import { ForwardedReadIndex } from './forwarded-read-index.ts';
+import type { Core, MessageBody, RoleBehavior } from './core.ts';
+import type { Message, SnapshotMetadata } from './message.ts';
 
 type Append = Message & { type: 'append' };
 type AppendReply = MessageBody & { type: 'append-reply' };

@@ -3,8 +3,8 @@
 // response meant for a previous run is never mistaken for a current one. See read-index.ts for the
 // leader's side.
 
-import { noMember } from './message.js';
-import type { Core } from './core.js';
+import { noMember } from './message.ts';
+import type { Core } from './core.ts';
 
 /** Reads beyond this limit are reported in `Ready.droppedReads`. */
 export const maxPendingReads = 65_536;

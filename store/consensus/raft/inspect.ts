@@ -1,9 +1,9 @@
 // Reads the Raft core for the console's diagram. Nothing here changes it.
-import type { Core } from './core.js';
-import type { ReplicatedLog } from './log.js';
-import { noMember, type Entry, type MemberId, type Message, type Role } from './message.js';
-import type { MessageFields, RaftState, TermRun, Verdict } from './report.js';
-import { hasVoteFor, isUnderLease, isVoteRequest } from './votes.js';
+import type { Core } from './core.ts';
+import type { ReplicatedLog } from './log.ts';
+import { noMember, type Entry, type MemberId, type Message, type Role } from './message.ts';
+import type { MessageFields, RaftState, TermRun, Verdict } from './report.ts';
+import { hasVoteFor, isUnderLease, isVoteRequest } from './votes.ts';
 
 /** The diagram shows fewer entries than this, so it needs no more terms. */
 const maxRuns = 12;

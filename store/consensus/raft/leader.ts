@@ -2,11 +2,11 @@
 // quorum.
 
 import assert from 'node:assert/strict';
-import { LeaderReadIndex } from './read-index.js';
-import { noMember } from './message.js';
-import { Replication } from './replication.js';
-import type { Core, RoleBehavior } from './core.js';
-import type { Entry, MemberId, Message } from './message.js';
+import { LeaderReadIndex } from './read-index.ts';
+import { noMember } from './message.ts';
+import { Replication } from './replication.ts';
+import type { Core, RoleBehavior } from './core.ts';
+import type { Entry, MemberId, Message } from './message.ts';
 
 const emptyData = new Uint8Array(0);
 

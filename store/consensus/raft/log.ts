@@ -9,7 +9,7 @@
 // that the report covers, so an overwritten entry is never considered persisted.
 
 import assert from 'node:assert/strict';
-import type { Entry, SnapshotMetadata, StableLog } from './message.js';
+import type { Entry, SnapshotMetadata, StableLog } from './message.ts';
 
 /** Added to each entry's size, so that size limits also bound the number of empty entries. */
 const entryOverheadBytes = 32;

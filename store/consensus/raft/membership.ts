@@ -3,7 +3,7 @@
 // is applied; raft.ts explains why that is safe.
 
 import assert from 'node:assert/strict';
-import type { ConfChange, MemberId, Membership } from './message.js';
+import type { ConfChange, MemberId, Membership } from './message.ts';
 
 const changeTypes = ['add-voter', 'add-learner', 'remove'] as const;
 const headerBytes = 9;

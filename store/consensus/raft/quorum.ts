@@ -1,6 +1,6 @@
 // Pure functions that compute majority quorums over a set of voters.
 
-import type { MemberId } from './message.js';
+import type { MemberId } from './message.ts';
 
 export type VoteOutcome = 'won' | 'lost' | 'pending';
 

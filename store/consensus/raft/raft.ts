@@ -14,19 +14,19 @@
 // while a committed change is unapplied.
 
 import assert from 'node:assert/strict';
-import { Candidate } from './candidate.js';
-import { Core } from './core.js';
-import { Follower } from './follower.js';
-import { describeState, judge } from './inspect.js';
-import { ReadyBuilder } from './ready.js';
-import { Leader } from './leader.js';
-import { encodeConfChange } from './membership.js';
-import { isFromLeader, checkTerm } from './term-check.js';
-import { handleVoteRequest, isVoteRequest } from './votes.js';
-import type { Campaign, RoleBehavior } from './core.js';
-import type { ProposalOutcome } from './leader.js';
-import type { ReplicationState } from './progress.js';
-import type { RaftState, Verdict } from './report.js';
+import { Candidate } from './candidate.ts';
+import { Core } from './core.ts';
+import { Follower } from './follower.ts';
+import { describeState, judge } from './inspect.ts';
+import { ReadyBuilder } from './ready.ts';
+import { Leader } from './leader.ts';
+import { encodeConfChange } from './membership.ts';
+import { isFromLeader, checkTerm } from './term-check.ts';
+import { handleVoteRequest, isVoteRequest } from './votes.ts';
+import type { Campaign, RoleBehavior } from './core.ts';
+import type { ProposalOutcome } from './leader.ts';
+import type { ReplicationState } from './progress.ts';
+import type { RaftState, Verdict } from './report.ts';
 import type {
   ConfChange,
   MemberId,
@@ -37,7 +37,7 @@ import type {
   Ready,
   Role,
   StableLog,
-} from './message.js';
+} from './message.ts';
 
 /** The leader's view of a follower, for status and metrics. */
 export interface MemberProgress {

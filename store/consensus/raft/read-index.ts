@@ -3,11 +3,11 @@
 // round, and acknowledging a round also confirms the earlier ones. See forwarded-read-index.ts for
 // the follower's side.
 
-import { maxPendingReads } from './forwarded-read-index.js';
-import { quorumIndex } from './quorum.js';
-import type { Core } from './core.js';
-import type { MemberId } from './message.js';
-import type { Replication } from './replication.js';
+import { maxPendingReads } from './forwarded-read-index.ts';
+import { quorumIndex } from './quorum.ts';
+import type { Core } from './core.ts';
+import type { MemberId } from './message.ts';
+import type { Replication } from './replication.ts';
 
 interface Read {
   readonly from: MemberId;

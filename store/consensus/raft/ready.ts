@@ -2,8 +2,8 @@
 // emitted exactly once, and saves are emitted in log order.
 
 import assert from 'node:assert/strict';
-import type { Core, RoleBehavior } from './core.js';
-import type { HardState, Ready } from './message.js';
+import type { Core, RoleBehavior } from './core.ts';
+import type { HardState, Ready } from './message.ts';
 
 /** Limits the committed entries in one Ready. The rest follow in the next. */
 const maxApplyBytes = 8 << 20;

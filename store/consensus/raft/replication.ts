@@ -5,11 +5,11 @@
 // persisted.
 
 import assert from 'node:assert/strict';
-import { CommittedEntryMissing } from './log.js';
-import { Progress } from './progress.js';
-import { majority, quorumIndex } from './quorum.js';
-import type { Core } from './core.js';
-import type { MemberId, Message } from './message.js';
+import { CommittedEntryMissing } from './log.ts';
+import { Progress } from './progress.ts';
+import { majority, quorumIndex } from './quorum.ts';
+import type { Core } from './core.ts';
+import type { MemberId, Message } from './message.ts';
 
 type AppendReply = Message & { type: 'append-reply' };
 

@@ -1,8 +1,8 @@
 // Decides from its term alone how an incoming message is handled (Raft §5.1).
 
-import { isUnderLease, isVoteRequest } from './votes.js';
-import type { Core } from './core.js';
-import type { Message } from './message.js';
+import { isUnderLease, isVoteRequest } from './votes.ts';
+import type { Core } from './core.ts';
+import type { Message } from './message.ts';
 
 export type TermAction = 'take' | 'enter its term' | 'drop';
 

@@ -1,9 +1,9 @@
 // Handles vote (Raft §5.2, §5.4.1) and pre-vote (dissertation §9.6) requests. Vote messages also
 // carry the sender's commit index.
 
-import { noMember } from './message.js';
-import type { Core } from './core.js';
-import type { KnownCommit, Message } from './message.js';
+import { noMember } from './message.ts';
+import type { Core } from './core.ts';
+import type { KnownCommit, Message } from './message.ts';
 
 export type VoteRequest = Message & { type: 'vote' | 'pre-vote' };
 

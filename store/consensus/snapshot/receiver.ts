@@ -11,15 +11,15 @@
 // between steps 2 and 3 is completed at the next start. No later snapshot can be saved in between,
 // because the driver waits for step 4.
 import assert from 'node:assert/strict';
-import type { StateMachine } from '../../state/state-machine.js';
-import { readApplied } from '../../state/state.js';
-import type { RestoredIndex } from '../../state/mvcc/index-restore.js';
-import type { SnapshotMetadata } from '../raft/message.js';
-import { commitFailure, type Backend, type BackendWrite } from '../../backend/backend.js';
-import { dropUncommittedEntries } from '../../backend/chunked-commit.js';
-import { decodeSnapshotChunks } from './stream.js';
-import type { BackendStorage } from '../backend-storage.js';
-import type { SnapshotMessage } from '../transport.js';
+import type { StateMachine } from '../../state/state-machine.ts';
+import { readApplied } from '../../state/state.ts';
+import type { RestoredIndex } from '../../state/mvcc/index-restore.ts';
+import type { SnapshotMetadata } from '../raft/message.ts';
+import { commitFailure, type Backend, type BackendWrite } from '../../backend/backend.ts';
+import { dropUncommittedEntries } from '../../backend/chunked-commit.ts';
+import { decodeSnapshotChunks } from './stream.ts';
+import type { BackendStorage } from '../backend-storage.ts';
+import type { SnapshotMessage } from '../transport.ts';
 
 /** A received snapshot that is waiting to be passed to the Raft core. */
 export interface ReceivedSnapshot {

@@ -1,6 +1,6 @@
 // Exponential backoff for failed snapshot transfers. Each attempt resends the whole snapshot, and a
 // cause such as a full disk persists. The first delay is short, for a follower that only restarted.
-import type { MemberId } from '../raft/message.js';
+import type { MemberId } from '../raft/message.ts';
 
 const initialDelayMs = 500;
 const maxDelayMs = 30_000;

@@ -10,7 +10,7 @@ import {
   type BucketName,
   type BackendView,
   type BackendWrite,
-} from '../../backend/backend.js';
+} from '../../backend/backend.ts';
 
 const entryHeaderBytes = 9;
 const trailerBytes = 13;

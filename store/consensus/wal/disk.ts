@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { syncPath } from '../../../runtime/files/sync-path.js';
+import { syncPath } from '../../../runtime/files/sync-path.ts';
 
 export interface WalFile {
   readonly sizeBytes: number;

@@ -13,8 +13,8 @@
 // the first frame, which contains no client data.
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
-import { damagedWalAdvice } from '../../recovery-advice.js';
-import type { WalFile } from './disk.js';
+import { damagedWalAdvice } from '../../recovery-advice.ts';
+import type { WalFile } from './disk.ts';
 
 export const frameAlignment = 16;
 const headerBytes = 16;

@@ -1,7 +1,7 @@
 // Keeps a copy of the announced history (state/history-id.ts) beside the WAL, for a repair that
 // cannot read it from the database.
 import { Buffer } from 'node:buffer';
-import type { WalDisk } from './disk.js';
+import type { WalDisk } from './disk.ts';
 
 const fileName = 'history';
 const temporaryName = 'history.tmp';

@@ -1,7 +1,7 @@
 // Encodes the records in a WAL frame's payload. A record is a type byte, fixed-size little-endian
 // fields, and any variable-length data.
 import { Buffer } from 'node:buffer';
-import type { Entry, HardState, Membership, SnapshotMetadata } from '../raft/message.js';
+import type { Entry, HardState, Membership, SnapshotMetadata } from '../raft/message.ts';
 
 /** The member that owns a WAL. It is checked at startup, so a WAL is never used by another one. */
 export interface LogIdentity {

@@ -3,7 +3,7 @@
 // HardState and snapshot metadata, so earlier segments can be deleted once a snapshot covers their
 // entries.
 import assert from 'node:assert/strict';
-import type { WalDisk, WalFile } from './disk.js';
+import type { WalDisk, WalFile } from './disk.ts';
 import {
   generateSeed,
   encodeFrame,
@@ -13,8 +13,8 @@ import {
   readFirstFrame,
   scanFrames,
   type ScanEnd,
-} from './frame.js';
-import { decodeRecords, encodeRecord, type WalRecord } from './record.js';
+} from './frame.ts';
+import { decodeRecords, encodeRecord, type WalRecord } from './record.ts';
 
 interface Segment {
   readonly name: string;

@@ -6,12 +6,12 @@ import {
   currentFormat,
   type FormatVersion,
   type StorageFormat,
-} from '../../backend/storage-format.js';
-import type { Entry, HardState, SnapshotMetadata, StableLog } from '../raft/message.js';
-import type { WalDisk } from './disk.js';
-import { WalCorruptionError } from './frame.js';
-import type { LogIdentity, WalRecord } from './record.js';
-import { Segments } from './segments.js';
+} from '../../backend/storage-format.ts';
+import type { Entry, HardState, SnapshotMetadata, StableLog } from '../raft/message.ts';
+import type { WalDisk } from './disk.ts';
+import { WalCorruptionError } from './frame.ts';
+import type { LogIdentity, WalRecord } from './record.ts';
+import { Segments } from './segments.ts';
 
 export interface WalOptions {
   /** The identity for a new WAL. An existing WAL keeps the identity that it was created with. */

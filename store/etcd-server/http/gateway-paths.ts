@@ -1,5 +1,5 @@
 // The gateway's POST routes, from the HTTP annotations in etcd's .proto files.
-import type { Methods } from '../messages.js';
+import type { Methods } from '../messages.ts';
 
 type Path = keyof Methods;
 

@@ -3,24 +3,24 @@
 // the user. A client certificate authenticates only the connection.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, Http2ServerResponse } from 'node:http2';
-import type { Caller, MemberApi } from '../../member-api.js';
-import { createHoldError, statusCode, type Call, type MethodHandler } from '../handler-types.js';
-import { resolveCaller } from '../caller-identity.js';
-import { checkCall } from '../grpc-call.js';
-import type { ResponseBudget } from '../../../runtime/memory/response-budget.js';
-import { minChargedBytes, type ResponseHold } from '../../../runtime/memory/response-hold.js';
+import type { Caller, MemberApi } from '../../member-api.ts';
+import { createHoldError, statusCode, type Call, type MethodHandler } from '../handler-types.ts';
+import { resolveCaller } from '../caller-identity.ts';
+import { checkCall } from '../grpc-call.ts';
+import type { ResponseBudget } from '../../../runtime/memory/response-budget.ts';
+import { minChargedBytes, type ResponseHold } from '../../../runtime/memory/response-hold.ts';
 import {
   abortOnStall,
   evictionGraceMs,
   resetSlowStream,
-} from '../../../runtime/net/stalled-client.js';
-import { gatewayPaths } from './gateway-paths.js';
-import { isDisconnected, sendGatewayError, toGatewayStatus } from './http-status.js';
-import { JsonBody } from './json-body.js';
-import { JsonLines } from './json-lines.js';
-import { messageFromJson, messageToJson } from './json-messages.js';
-import { drained, writeStreamingJson } from './streaming-json.js';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
+} from '../../../runtime/net/stalled-client.ts';
+import { gatewayPaths } from './gateway-paths.ts';
+import { isDisconnected, sendGatewayError, toGatewayStatus } from './http-status.ts';
+import { JsonBody } from './json-body.ts';
+import { JsonLines } from './json-lines.ts';
+import { messageFromJson, messageToJson } from './json-messages.ts';
+import { drained, writeStreamingJson } from './streaming-json.ts';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.ts';
 
 export interface GatewayOptions {
   /** etcd --max-request-bytes. */

@@ -1,15 +1,15 @@
 // Routes non-gRPC requests to the JSON gateway, the health endpoints and /metrics. The
 // --listen-metrics-urls use the same handler without the gateway.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { MetricFamily } from '../../../runtime/metrics/metrics.js';
-import type { MemberApi } from '../../member-api.js';
-import type { HttpHandler } from '../grpc-http-mux.js';
-import type { Gateway } from './gateway.js';
-import { abandonRequestBody, isDisconnected } from './http-status.js';
-import { isStatusPage, statusPage, type Page } from './health-endpoints.js';
-import { loadOnDemand } from '../../../runtime/process/file-descriptors.js';
+import type { MetricFamily } from '../../../runtime/metrics/metrics.ts';
+import type { MemberApi } from '../../member-api.ts';
+import type { HttpHandler } from '../grpc-http-mux.ts';
+import type { Gateway } from './gateway.ts';
+import { abandonRequestBody, isDisconnected } from './http-status.ts';
+import { isStatusPage, statusPage, type Page } from './health-endpoints.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
 
-const loadPrometheus = loadOnDemand(() => import('../../../runtime/metrics/prometheus.js'));
+const loadPrometheus = loadOnDemand(() => import('../../../runtime/metrics/prometheus.ts'));
 
 export interface HttpHandlerDeps {
   readonly node: MemberApi;

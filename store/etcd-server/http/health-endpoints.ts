@@ -1,9 +1,9 @@
 // etcd's unauthenticated status endpoints: /version, /health (since etcd 3.0), and /livez and
 // /readyz with a subpath per check (since 3.5.11).
-import { maskSecretArguments } from '../../../runtime/process/hide-secret-arguments.js';
-import { StoreError } from '../../errors.js';
-import type { MemberApi } from '../../member-api.js';
-import { clusterVersion, etcdVersion, storageVersion } from '../version.js';
+import { maskSecretArguments } from '../../../runtime/process/hide-secret-arguments.ts';
+import { StoreError } from '../../errors.ts';
+import type { MemberApi } from '../../member-api.ts';
+import { clusterVersion, etcdVersion, storageVersion } from '../version.ts';
 
 export interface Page {
   readonly status: number;

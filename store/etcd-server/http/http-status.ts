@@ -1,7 +1,7 @@
 // Formats gateway errors with the gRPC status, the corresponding HTTP status and etcd's message.
 import { STATUS_CODES, type ServerResponse } from 'node:http';
 import { Http2ServerResponse } from 'node:http2';
-import { toGrpcStatus as grpcStatusOf } from '../grpc-call.js';
+import { toGrpcStatus as grpcStatusOf } from '../grpc-call.ts';
 
 export interface CallStatus {
   readonly code: number;

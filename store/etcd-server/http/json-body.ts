@@ -1,8 +1,8 @@
 // Reads the body of a gateway request as a sequence of JSON values.
 import type { IncomingMessage } from 'node:http';
-import type { MethodType } from '../codec.js';
-import { CallError, statusCode } from '../handler-types.js';
-import { JsonStreamSplitter } from './json-stream-splitter.js';
+import type { MethodType } from '../codec.ts';
+import { CallError, statusCode } from '../handler-types.ts';
+import { JsonStreamSplitter } from './json-stream-splitter.ts';
 
 export class JsonBody {
   readonly #request: IncomingMessage;

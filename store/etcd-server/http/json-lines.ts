@@ -1,11 +1,11 @@
 // Writes a streaming response as one JSON object per line.
 import type { ServerResponse } from 'node:http';
-import type { ResponseStream } from '../handler-types.js';
-import type { MessageType } from '../codec.js';
-import { sendGatewayError, errorLine, isDisconnected, toGatewayStatus } from './http-status.js';
-import { messageToJson } from './json-messages.js';
-import { copiesOfText } from './streaming-json.js';
-import type { ResponseHold } from '../../../runtime/memory/response-hold.js';
+import type { ResponseStream } from '../handler-types.ts';
+import type { MessageType } from '../codec.ts';
+import { sendGatewayError, errorLine, isDisconnected, toGatewayStatus } from './http-status.ts';
+import { messageToJson } from './json-messages.ts';
+import { copiesOfText } from './streaming-json.ts';
+import type { ResponseHold } from '../../../runtime/memory/response-hold.ts';
 
 export class JsonLines implements ResponseStream<unknown> {
   readonly #response: ServerResponse;

@@ -1,9 +1,9 @@
 // Converts etcd messages to and from the JSON of etcd's gRPC gateway: .proto field names, 64-bit
 // integers as strings, bytes in base64, enums by name, and zero values omitted. Input may also use
 // lowerCamelCase names, JSON numbers for integers and enums, and null. Unknown fields are ignored.
-import { CallError, statusCode } from '../handler-types.js';
-import { untypedMessage } from '../codec.js';
-import { schema, type ProtoFieldDescriptor } from '../schema.js';
+import { CallError, statusCode } from '../handler-types.ts';
+import { untypedMessage } from '../codec.ts';
+import { schema, type ProtoFieldDescriptor } from '../schema.ts';
 
 interface Struct {
   readonly [name: string]: unknown;

@@ -1,7 +1,7 @@
 // Splits a chunked request body into consecutive JSON values, for the streaming methods. Integers
 // too large for a double become strings, so that 64-bit values stay exact.
-import { CallError, statusCode } from '../handler-types.js';
-import { errorMessage } from '../../../runtime/text/error-message.js';
+import { CallError, statusCode } from '../handler-types.ts';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
 
 const character = {
   quote: 0x22,

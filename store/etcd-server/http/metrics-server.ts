@@ -1,7 +1,7 @@
 // The HTTP-only server for --listen-metrics-urls and --listen-client-http-urls.
-import { createUnboundHttpServer } from '../../../runtime/net/http1-pipelining.js';
-import { listen, type ListenerOptions } from '../listener.js';
-import { createPlainHttp2Server, type HttpHandler } from '../grpc-http-mux.js';
+import { createUnboundHttpServer } from '../../../runtime/net/http1-pipelining.ts';
+import { listen, type ListenerOptions } from '../listener.ts';
+import { createPlainHttp2Server, type HttpHandler } from '../grpc-http-mux.ts';
 
 export interface HttpOnlyServer {
   /** The configured URLs, with the ports that were bound. */

@@ -1,11 +1,11 @@
 // Streams large gateway responses. They arrive protobuf-encoded and are converted to JSON element
 // by element, yielding to the event loop and respecting backpressure.
 import type { ServerResponse } from 'node:http';
-import type { Call } from '../handler-types.js';
-import { untypedMessage } from '../codec.js';
-import { WireReader, wireType } from '../../../runtime/protobuf/wire-reader.js';
-import { messageToJson } from './json-messages.js';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import type { Call } from '../handler-types.ts';
+import { untypedMessage } from '../codec.ts';
+import { WireReader, wireType } from '../../../runtime/protobuf/wire-reader.ts';
+import { messageToJson } from './json-messages.ts';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
 
 /** Smaller messages are converted in one step. */
 const minStreamedBytes = 16 * 1024;

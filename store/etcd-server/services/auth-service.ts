@@ -1,10 +1,10 @@
 // Implements etcdserverpb.Auth by delegating to AuthAdmin.
-import type { Revision } from '../../kv.js';
-import type { AuthAdmin, KeyPermission, MemberApi } from '../../member-api.js';
-import { StoreError } from '../../errors.js';
-import { unary, type Call, type MethodHandler } from '../handler-types.js';
-import { enums, type Methods, type Permission } from '../messages.js';
-import { responseHeader } from './headers.js';
+import type { Revision } from '../../kv.ts';
+import type { AuthAdmin, KeyPermission, MemberApi } from '../../member-api.ts';
+import { StoreError } from '../../errors.ts';
+import { unary, type Call, type MethodHandler } from '../handler-types.ts';
+import { enums, type Methods, type Permission } from '../messages.ts';
+import { responseHeader } from './headers.ts';
 
 export function authService(node: MemberApi): readonly MethodHandler[] {
   return [...generalMethods(node), ...users(node), ...roles(node)];

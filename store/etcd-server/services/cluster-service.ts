@@ -1,8 +1,8 @@
 // Implements etcdserverpb.Cluster. Its response headers carry no revision.
-import type { MemberInfo, MemberApi } from '../../member-api.js';
-import { unary, type MethodHandler } from '../handler-types.js';
-import type { Member, ResponseHeader } from '../messages.js';
-import { responseHeader } from './headers.js';
+import type { MemberInfo, MemberApi } from '../../member-api.ts';
+import { unary, type MethodHandler } from '../handler-types.ts';
+import type { Member, ResponseHeader } from '../messages.ts';
+import { responseHeader } from './headers.ts';
 
 export function clusterService(node: MemberApi): readonly MethodHandler[] {
   const { cluster } = node;

@@ -1,8 +1,8 @@
 // Streams an election's history: the current leader, each value that it proclaims, then the next
 // leader. Candidates are read at the revision where the previous leader left, so a slow observer
 // misses nothing unless that revision has been compacted.
-import type { KeyRange, KeyValue, KeyValueStore, Revision } from '../../kv.js';
-import { isCompactedError, queueRange } from './lock-queue.js';
+import type { KeyRange, KeyValue, KeyValueStore, Revision } from '../../kv.ts';
+import { isCompactedError, queueRange } from './lock-queue.ts';
 
 export interface Leader {
   readonly kv: KeyValue;

@@ -1,6 +1,6 @@
 // Implements v3electionpb.Election. The first candidate in the queue (lock-queue.ts) is the leader,
 // and its key's create revision identifies its leadership.
-import type { MemberApi } from '../../member-api.js';
+import type { MemberApi } from '../../member-api.ts';
 import {
   CallError,
   statusCode,
@@ -10,12 +10,12 @@ import {
   type StreamListener,
   type ResponseStream,
   type MethodHandler,
-} from '../handler-types.js';
-import type { LeaderKey, LeaderRequest, LeaderResponse } from '../messages.js';
-import { responseHeader } from './headers.js';
-import { toWireKeyValue } from './kv-responses.js';
-import { readElectionLeader, observeLeaders } from './election-observe.js';
-import { leaveQueue, queueRange, createdAt, acquireInQueue } from './lock-queue.js';
+} from '../handler-types.ts';
+import type { LeaderKey, LeaderRequest, LeaderResponse } from '../messages.ts';
+import { responseHeader } from './headers.ts';
+import { toWireKeyValue } from './kv-responses.ts';
+import { readElectionLeader, observeLeaders } from './election-observe.ts';
+import { leaveQueue, queueRange, createdAt, acquireInQueue } from './lock-queue.ts';
 
 const electionError = (message: string): CallError => new CallError(statusCode.unknown, message);
 

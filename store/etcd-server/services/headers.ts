@@ -1,7 +1,7 @@
 // Builds the ResponseHeader that every etcd response carries.
-import type { Revision } from '../../kv.js';
-import type { MemberApi } from '../../member-api.js';
-import type { ResponseHeader } from '../messages.js';
+import type { Revision } from '../../kv.ts';
+import type { MemberApi } from '../../member-api.ts';
+import type { ResponseHeader } from '../messages.ts';
 
 /** `revision` is the revision that the response reflects. It defaults to the current revision. */
 export function responseHeader(node: MemberApi, revision?: Revision): ResponseHeader {

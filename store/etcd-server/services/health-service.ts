@@ -1,8 +1,8 @@
 // Implements grpc.health.v1. As in etcd, a running member reports SERVING even without a leader.
 // /readyz has stricter checks.
-import { CallError, statusCode, stream, unary, type MethodHandler } from '../handler-types.js';
-import { enums } from '../messages.js';
-import { schema } from '../schema.js';
+import { CallError, statusCode, stream, unary, type MethodHandler } from '../handler-types.ts';
+import { enums } from '../messages.ts';
+import { schema } from '../schema.ts';
 
 export function healthService(): readonly MethodHandler[] {
   const known = new Set(['', ...[...schema.methods.values()].map(({ service }) => service)]);

@@ -1,15 +1,15 @@
 // Runs KV requests under two budgets. Large responses count against the response budget until the
 // client has read them, and against the scheduler's budget while they are encoded.
-import { isReadOnly, type KeyValue, type OpResult, type Txn, type TxnResult } from '../../kv.js';
-import type { MemberKeyValueStore } from '../../member-api.js';
-import type { Call } from '../handler-types.js';
-import { encodeChunked } from '../chunked-encoder.js';
-import type { Messages } from '../messages.js';
-import { minChargedBytes } from '../../../runtime/memory/response-hold.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
-import { chargeResponse, sizeOfKeyValues, tooLarge } from './response-size.js';
-import { LargeTxnPrecheck } from './large-txn-precheck.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import { isReadOnly, type KeyValue, type OpResult, type Txn, type TxnResult } from '../../kv.ts';
+import type { MemberKeyValueStore } from '../../member-api.ts';
+import type { Call } from '../handler-types.ts';
+import { encodeChunked } from '../chunked-encoder.ts';
+import type { Messages } from '../messages.ts';
+import { minChargedBytes } from '../../../runtime/memory/response-hold.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
+import { chargeResponse, sizeOfKeyValues, tooLarge } from './response-size.ts';
+import { LargeTxnPrecheck } from './large-txn-precheck.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
 
 export class KvCalls {
   readonly #writes: LargeTxnPrecheck;

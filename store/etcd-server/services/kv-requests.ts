@@ -4,7 +4,7 @@
 //
 // Spreads come last in the object literals. V8 creates a new hidden class for each property that
 // follows a leading spread, which also slows down all code that reads the object.
-import { StoreError } from '../../errors.js';
+import { StoreError } from '../../errors.ts';
 import type {
   Compare,
   CompareResult,
@@ -15,9 +15,9 @@ import type {
   RangeQuery,
   SortTarget,
   Txn,
-} from '../../kv.js';
-import { CallError, statusCode } from '../handler-types.js';
-import type * as wire from '../messages.js';
+} from '../../kv.ts';
+import { CallError, statusCode } from '../handler-types.ts';
+import type * as wire from '../messages.ts';
 
 const sortTargets: readonly SortTarget[] = ['key', 'version', 'create', 'mod', 'value'];
 const sortOrders = ['none', 'ascend', 'descend'] as const;

@@ -1,8 +1,8 @@
 // Converts store results to KV protobuf responses.
-import type { KeyValue, OpResult, RangeResult, Revision, TxnResult, WatchEvent } from '../../kv.js';
-import type { PartialMessage } from '../codec.js';
-import { enums } from '../messages.js';
-import type * as wire from '../messages.js';
+import type { KeyValue, OpResult, RangeResult, Revision, TxnResult, WatchEvent } from '../../kv.ts';
+import type { PartialMessage } from '../codec.ts';
+import { enums } from '../messages.ts';
+import type * as wire from '../messages.ts';
 
 export function toWireKeyValue(kv: KeyValue): wire.KeyValue {
   return {

@@ -1,18 +1,18 @@
 // Implements etcdserverpb.KV. A put or a delete runs as a single-op transaction.
 import assert from 'node:assert/strict';
-import { StoreError } from '../../errors.js';
-import type { KeyValue, Op, OpResult, Txn, TxnResult } from '../../kv.js';
-import type { MemberApi } from '../../member-api.js';
-import { cancelled, stream, unary, type Call, type MethodHandler } from '../handler-types.js';
-import { streamResponses } from '../server-stream.js';
-import { responseHeader } from './headers.js';
-import { toDeleteResponse, toPutResponse, toTxnResponse } from './kv-responses.js';
-import { KvCalls } from './kv-calls.js';
-import { RangeResponseBuilder } from './range-response.js';
-import { chargeResponse, sizeOfKeyValues } from './response-size.js';
-import { rangeStream } from './range-stream.js';
-import { toDeleteOp, toPutOp, toRangeQuery, parseTxnRequest } from './kv-requests.js';
-import type { Memory } from '../../../runtime/memory/memory.js';
+import { StoreError } from '../../errors.ts';
+import type { KeyValue, Op, OpResult, Txn, TxnResult } from '../../kv.ts';
+import type { MemberApi } from '../../member-api.ts';
+import { cancelled, stream, unary, type Call, type MethodHandler } from '../handler-types.ts';
+import { streamResponses } from '../server-stream.ts';
+import { responseHeader } from './headers.ts';
+import { toDeleteResponse, toPutResponse, toTxnResponse } from './kv-responses.ts';
+import { KvCalls } from './kv-calls.ts';
+import { RangeResponseBuilder } from './range-response.ts';
+import { chargeResponse, sizeOfKeyValues } from './response-size.ts';
+import { rangeStream } from './range-stream.ts';
+import { toDeleteOp, toPutOp, toRangeQuery, parseTxnRequest } from './kv-requests.ts';
+import type { Memory } from '../../../runtime/memory/memory.ts';
 
 export function kvService(node: MemberApi, memory: Memory): readonly MethodHandler[] {
   const calls = new KvCalls(memory);

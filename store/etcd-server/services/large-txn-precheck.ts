@@ -1,12 +1,12 @@
 // Estimates a write's response size before applying it, because a write cannot be rerun when the
 // memory budget is exhausted. The estimate performs the transaction's reads in advance. A limited
 // number of writes that return few keys, which is the common case, skip it.
-import { StoreError } from '../../errors.js';
-import type { KeyValue, Op, RangeOp, Txn, TxnResult } from '../../kv.js';
-import type { MemberKeyValueStore } from '../../member-api.js';
-import { minChargedBytes, type ResponseHold } from '../../../runtime/memory/response-hold.js';
-import type { ResponseShare } from '../../../runtime/memory/response-share.js';
-import { sizeOfKeyValues } from './response-size.js';
+import { StoreError } from '../../errors.ts';
+import type { KeyValue, Op, RangeOp, Txn, TxnResult } from '../../kv.ts';
+import type { MemberKeyValueStore } from '../../member-api.ts';
+import { minChargedBytes, type ResponseHold } from '../../../runtime/memory/response-hold.ts';
+import type { ResponseShare } from '../../../runtime/memory/response-share.ts';
+import { sizeOfKeyValues } from './response-size.ts';
 
 /** A write that returns at most this many keys may skip the precheck. */
 const fewKeys = 4;

@@ -1,15 +1,15 @@
 // Implements etcdserverpb.Lease.
-import { StoreError } from '../../errors.js';
-import type { MemberApi } from '../../member-api.js';
+import { StoreError } from '../../errors.ts';
+import type { MemberApi } from '../../member-api.ts';
 import {
   stream,
   unary,
   type Call,
   type ResponseStream,
   type MethodHandler,
-} from '../handler-types.js';
-import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../messages.js';
-import { responseHeader } from './headers.js';
+} from '../handler-types.ts';
+import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../messages.ts';
+import { responseHeader } from './headers.ts';
 
 export function leaseService(node: MemberApi): readonly MethodHandler[] {
   const storeOf = async (call: Call) => node.storeFor(await call.caller());

@@ -1,7 +1,7 @@
 // The wait queue behind locks and elections. Each entry is a key NAME/LEASE, and the oldest key
 // holds the lock or the leadership. Clients that implement the recipe with their own keys share the
 // queue. Each waiter watches only its predecessor, so a release wakes one waiter.
-import { StoreError } from '../../errors.js';
+import { StoreError } from '../../errors.ts';
 import {
   prefixEnd,
   type Compare,
@@ -10,8 +10,8 @@ import {
   type PutOp,
   type RangeOp,
   type Revision,
-} from '../../kv.js';
-import { CallError, statusCode } from '../handler-types.js';
+} from '../../kv.ts';
+import { CallError, statusCode } from '../handler-types.ts';
 
 export interface QueueEntry {
   readonly key: Uint8Array;

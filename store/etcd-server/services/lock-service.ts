@@ -1,8 +1,8 @@
 // Implements v3lockpb.Lock. The first entry in the queue (lock-queue.ts) holds the lock.
-import type { MemberApi } from '../../member-api.js';
-import { CallError, statusCode, unary, type MethodHandler } from '../handler-types.js';
-import { responseHeader } from './headers.js';
-import { acquireInQueue } from './lock-queue.js';
+import type { MemberApi } from '../../member-api.ts';
+import { CallError, statusCode, unary, type MethodHandler } from '../handler-types.ts';
+import { responseHeader } from './headers.ts';
+import { acquireInQueue } from './lock-queue.ts';
 
 const emptyValue = new Uint8Array(0);
 

@@ -1,13 +1,13 @@
 // Converts a member's results to Maintenance protobuf responses.
-import { errorMessage } from '../../../runtime/text/error-message.js';
-import { StoreError } from '../../errors.js';
-import { BackendDamagedError } from '../../recovery-advice.js';
-import { CallError, statusCode } from '../handler-types.js';
-import type { HashKvResult, NodeAlarm, NodeStatus } from '../../member-api.js';
-import type { PartialMessage } from '../codec.js';
-import { enums } from '../messages.js';
-import type { AlarmMember, Messages, ResponseHeader, StatusResponse } from '../messages.js';
-import { etcdVersion, storageVersion } from '../version.js';
+import { errorMessage } from '../../../runtime/text/error-message.ts';
+import { StoreError } from '../../errors.ts';
+import { BackendDamagedError } from '../../recovery-advice.ts';
+import { CallError, statusCode } from '../handler-types.ts';
+import type { HashKvResult, NodeAlarm, NodeStatus } from '../../member-api.ts';
+import type { PartialMessage } from '../codec.ts';
+import { enums } from '../messages.ts';
+import type { AlarmMember, Messages, ResponseHeader, StatusResponse } from '../messages.ts';
+import { etcdVersion, storageVersion } from '../version.ts';
 
 export function toStatusResponse(
   header: ResponseHeader,

@@ -1,5 +1,5 @@
 // Implements etcdserverpb.Maintenance.
-import type { Caller, NodeAlarm, MemberApi } from '../../member-api.js';
+import type { Caller, NodeAlarm, MemberApi } from '../../member-api.ts';
 import {
   CallError,
   cancelled,
@@ -8,21 +8,21 @@ import {
   unary,
   type Call,
   type MethodHandler,
-} from '../handler-types.js';
-import { enums } from '../messages.js';
-import type { AlarmRequest, DowngradeRequest } from '../messages.js';
-import { clusterVersion } from '../version.js';
-import { streamResponses } from '../server-stream.js';
-import { responseHeader } from './headers.js';
+} from '../handler-types.ts';
+import { enums } from '../messages.ts';
+import type { AlarmRequest, DowngradeRequest } from '../messages.ts';
+import { clusterVersion } from '../version.ts';
+import { streamResponses } from '../server-stream.ts';
+import { responseHeader } from './headers.ts';
 import {
   throwMaintenanceError,
   toAlarmMember,
   toHashKvResponse,
   toStatusResponse,
-} from './maintenance-responses.js';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
-import { snapshotStream } from './snapshot-stream.js';
-import { StoreError } from '../../errors.js';
+} from './maintenance-responses.ts';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.ts';
+import { snapshotStream } from './snapshot-stream.ts';
+import { StoreError } from '../../errors.ts';
 
 export function maintenanceService(node: MemberApi): readonly MethodHandler[] {
   return [...statusMethods(node), ...adminMethods(node)];

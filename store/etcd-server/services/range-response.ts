@@ -1,11 +1,11 @@
 // Builds a RangeResponse from slices of key-values, encoding each slice as it arrives. gRPC needs a
 // single message, but only the encoded bytes are retained. Protobuf allows this because
 // concatenated encodings of a message are merged.
-import type { KeyValue } from '../../kv.js';
-import { messageType, type PartialMessage } from '../codec.js';
-import { concatChunked } from '../chunked-encoder.js';
-import type * as wire from '../messages.js';
-import { toWireKeyValue } from './kv-responses.js';
+import type { KeyValue } from '../../kv.ts';
+import { messageType, type PartialMessage } from '../codec.ts';
+import { concatChunked } from '../chunked-encoder.ts';
+import type * as wire from '../messages.ts';
+import { toWireKeyValue } from './kv-responses.ts';
 
 const rangeResponse = messageType('etcdserverpb.RangeResponse');
 

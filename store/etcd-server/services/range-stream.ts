@@ -2,17 +2,17 @@
 // one message at a time. Nothing is held in the store while the client reads, so a slow client does
 // not delay compaction. As in etcd, its stream fails if the revision is compacted meanwhile.
 import assert from 'node:assert/strict';
-import type { KeyValue, RangeQuery } from '../../kv.js';
-import type { MemberApi, MemberKeyValueStore } from '../../member-api.js';
-import { withCurrentAuthRevision } from '../caller-identity.js';
-import { messageType, type PartialMessage } from '../codec.js';
-import type { Call } from '../handler-types.js';
-import type { RangeRequest, RangeResponse } from '../messages.js';
-import { responseHeader } from './headers.js';
-import type { KvCalls } from './kv-calls.js';
-import { parseRangeStreamRequest } from './kv-requests.js';
-import { toWireKeyValue } from './kv-responses.js';
-import { sizeOfKeyValues } from './response-size.js';
+import type { KeyValue, RangeQuery } from '../../kv.ts';
+import type { MemberApi, MemberKeyValueStore } from '../../member-api.ts';
+import { withCurrentAuthRevision } from '../caller-identity.ts';
+import { messageType, type PartialMessage } from '../codec.ts';
+import type { Call } from '../handler-types.ts';
+import type { RangeRequest, RangeResponse } from '../messages.ts';
+import { responseHeader } from './headers.ts';
+import type { KvCalls } from './kv-calls.ts';
+import { parseRangeStreamRequest } from './kv-requests.ts';
+import { toWireKeyValue } from './kv-responses.ts';
+import { sizeOfKeyValues } from './response-size.ts';
 
 /** Only a message with a single key-value is larger. gRPC clients accept 4 MiB by default. */
 const maxMessageBytes = 2 ** 20;

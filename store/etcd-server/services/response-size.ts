@@ -1,6 +1,6 @@
 // Measures the key-values of a response, and charges them to the memory that its call holds.
-import type { KeyValue, TxnResult } from '../../kv.js';
-import { CallError, statusCode, type Call } from '../handler-types.js';
+import type { KeyValue, TxnResult } from '../../kv.ts';
+import { CallError, statusCode, type Call } from '../handler-types.ts';
 
 /** The size of a key-value's numeric fields. */
 export const overheadBytes = 32;

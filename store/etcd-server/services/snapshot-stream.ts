@@ -1,12 +1,12 @@
 // Implements Maintenance.Snapshot. It streams the backup in 32 KiB chunks with backpressure,
 // followed by its SHA-256.
 import { createHash } from 'node:crypto';
-import type { MemberApi } from '../../member-api.js';
-import type { PartialMessage } from '../codec.js';
-import type { Call } from '../handler-types.js';
-import type { SnapshotResponse } from '../messages.js';
-import { storageVersion } from '../version.js';
-import { throwMaintenanceError } from './maintenance-responses.js';
+import type { MemberApi } from '../../member-api.ts';
+import type { PartialMessage } from '../codec.ts';
+import type { Call } from '../handler-types.ts';
+import type { SnapshotResponse } from '../messages.ts';
+import { storageVersion } from '../version.ts';
+import { throwMaintenanceError } from './maintenance-responses.ts';
 
 const blobBytes = 32 * 1024;
 

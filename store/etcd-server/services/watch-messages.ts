@@ -1,10 +1,10 @@
 // Encodes watch responses. Each event is encoded once and cached during the fan-out, and streams
 // that get an identical response share its bytes.
-import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
-import type { WatchEvent } from '../../kv.js';
-import { messageType } from '../codec.js';
-import type { ResponseHeader } from '../messages.js';
-import { toWireEvent } from './kv-responses.js';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.ts';
+import type { WatchEvent } from '../../kv.ts';
+import { messageType } from '../codec.ts';
+import type { ResponseHeader } from '../messages.ts';
+import { toWireEvent } from './kv-responses.ts';
 
 const eventMessage = messageType('mvccpb.Event');
 const headerMessage = messageType('etcdserverpb.ResponseHeader');

@@ -1,8 +1,8 @@
 // Validates a WatchCreateRequest and converts it to a store query.
-import { StoreError } from '../../errors.js';
-import { unbounded, type WatchQuery } from '../../kv.js';
-import type { WatchCreateRequest } from '../messages.js';
-import { keyRangeOf } from './kv-requests.js';
+import { StoreError } from '../../errors.ts';
+import { unbounded, type WatchQuery } from '../../kv.ts';
+import type { WatchCreateRequest } from '../messages.ts';
+import { keyRangeOf } from './kv-requests.ts';
 
 const filterNoPut = 0;
 const filterNoDelete = 1;

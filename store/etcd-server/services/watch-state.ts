@@ -1,6 +1,6 @@
 // The state of one watch on a Watch stream.
-import type { WatchBatch } from '../../kv.js';
-import type { PollableWatch } from '../../member-api.js';
+import type { WatchBatch } from '../../kv.ts';
+import type { PollableWatch } from '../../member-api.ts';
 
 export interface WatchState {
   readonly id: bigint;

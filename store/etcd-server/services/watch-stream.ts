@@ -6,19 +6,19 @@
 // A response with more than `eventsPerStep` events is encoded in steps, one per event-loop
 // iteration. A step encodes some of the events, and yields a message if that completes one.
 import { setImmediate } from 'node:timers';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { StoreError } from '../../errors.js';
-import type { WatchBatch, WatchEvent } from '../../kv.js';
-import type { PollableWatch, MemberApi } from '../../member-api.js';
-import type { Call, StreamListener, ResponseStream } from '../handler-types.js';
-import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../messages.js';
-import type { EtcdMetrics } from '../metrics.js';
-import { responseHeader } from './headers.js';
-import { isCaughtUp, takePending, type WatchState } from './watch-state.js';
-import { eventsPerStep, type WatchMessages } from './watch-messages.js';
-import { toWatchQuery, validateWatchRequest } from './watch-requests.js';
-import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import type { WatchBudget } from '../../../runtime/memory/watch-budget.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { StoreError } from '../../errors.ts';
+import type { WatchBatch, WatchEvent } from '../../kv.ts';
+import type { PollableWatch, MemberApi } from '../../member-api.ts';
+import type { Call, StreamListener, ResponseStream } from '../handler-types.ts';
+import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../messages.ts';
+import type { EtcdMetrics } from '../metrics.ts';
+import { responseHeader } from './headers.ts';
+import { isCaughtUp, takePending, type WatchState } from './watch-state.ts';
+import { eventsPerStep, type WatchMessages } from './watch-messages.ts';
+import { toWatchQuery, validateWatchRequest } from './watch-requests.ts';
+import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
+import type { WatchBudget } from '../../../runtime/memory/watch-budget.ts';
 
 export interface WatchOptions {
   readonly clock: Clock;

@@ -1,9 +1,9 @@
 // etcd's periodic and revision auto-compaction modes. Auto-compaction is off under a Kubernetes API
 // server, which compacts the store itself.
 import assert from 'node:assert/strict';
-import { hourMs } from '../../../runtime/time/time-units.js';
-import type { Clock } from '../../../runtime/time/clock.js';
-import { StoreError } from '../../errors.js';
+import { hourMs } from '../../../runtime/time/time-units.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { StoreError } from '../../errors.ts';
 
 export type AutoCompactionPolicy =
   /** Retains the history of the last `retentionMs`. */

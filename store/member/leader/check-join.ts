@@ -1,9 +1,9 @@
 // The leader's checks of a member that asks to join. They change nothing.
-import { refuse, type ChangeOutcome, type JoinRequest } from '../../cluster-operations.js';
-import type { MemberInfo } from '../../member-api.js';
-import { hasStarted } from '../../state/members.js';
-import type { BaseMemberDeps } from '../member-deps.js';
-import { probePeerUrl } from '../probe-peer-url.js';
+import { refuse, type ChangeOutcome, type JoinRequest } from '../../cluster-operations.ts';
+import type { MemberInfo } from '../../member-api.ts';
+import { hasStarted } from '../../state/members.ts';
+import type { BaseMemberDeps } from '../member-deps.ts';
+import { probePeerUrl } from '../probe-peer-url.ts';
 
 /** A member may be replaced after this many election timeouts without a response. */
 const silentElectionTimeouts = 5;

@@ -1,10 +1,10 @@
 // Routes a peer request to the leader, which may be this member, and retries across elections. A
 // request with an unknown outcome is retried only if it is idempotent.
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
-import type { Replica } from '../../consensus/replica.js';
-import { StoreError, type StoreErrorCode } from '../../errors.js';
-import type { BaseMemberDeps } from '../member-deps.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { PeerReply, PeerRequest } from '../../consensus/peer-request.ts';
+import type { Replica } from '../../consensus/replica.ts';
+import { StoreError, type StoreErrorCode } from '../../errors.ts';
+import type { BaseMemberDeps } from '../member-deps.ts';
 
 /** Errors that mean that the request was not processed, so it can be sent to the next leader. */
 const notProcessedCodes: readonly StoreErrorCode[] = ['not-leader', 'no-leader', 'leader-changed'];

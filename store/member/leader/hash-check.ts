@@ -1,14 +1,14 @@
 // Compares the members' keys and values periodically, like etcd's --corrupt-check-time. It finds
 // what a history ID cannot: damaged data, and members that were started from old copies.
-import { sleep, type Clock } from '../../../runtime/time/clock.js';
-import type { PeerReply } from '../../consensus/peer-request.js';
-import { noMember, type MemberId } from '../../consensus/raft/message.js';
-import type { Replica } from '../../consensus/replica.js';
-import type { Transport } from '../../consensus/transport.js';
-import { StoreError } from '../../errors.js';
-import type { KeyHash } from '../../state/mvcc/hash-kv.js';
-import type { ClusterEvent } from '../cluster-events.js';
-import type { MemberHealth } from '../health.js';
+import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import type { PeerReply } from '../../consensus/peer-request.ts';
+import { noMember, type MemberId } from '../../consensus/raft/message.ts';
+import type { Replica } from '../../consensus/replica.ts';
+import type { Transport } from '../../consensus/transport.ts';
+import { StoreError } from '../../errors.ts';
+import type { KeyHash } from '../../state/mvcc/hash-kv.ts';
+import type { ClusterEvent } from '../cluster-events.ts';
+import type { MemberHealth } from '../health.ts';
 
 export interface HashCheckDeps {
   readonly replica: Replica;

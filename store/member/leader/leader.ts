@@ -2,18 +2,18 @@
 // has one instance, which acts only while the member is the leader. Lease deadlines exist only on
 // the leader, so it handles renewals and TTL queries, after confirming its leadership
 // (etcd-io/etcd#20418).
-import { readHistoryId } from '../../consensus/assign-history-id.js';
-import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
-import { StoreError } from '../../errors.js';
-import type { Lease } from '../../kv.js';
-import { stringToKey } from '../../backend/sorted-map.js';
-import type { BaseMemberDeps } from '../member-deps.js';
-import { createReport } from '../operations.js';
-import { startAutoCompaction } from './auto-compaction.js';
-import { readHashKv } from './hash-check.js';
-import { LeaseExpiry } from './lease-expiry.js';
-import { MembershipChanges } from './membership-changes.js';
-import { reportTaskFailure } from '../task-failure.js';
+import { readHistoryId } from '../../consensus/assign-history-id.ts';
+import type { PeerReply, PeerRequest } from '../../consensus/peer-request.ts';
+import { StoreError } from '../../errors.ts';
+import type { Lease } from '../../kv.ts';
+import { stringToKey } from '../../backend/sorted-map.ts';
+import type { BaseMemberDeps } from '../member-deps.ts';
+import { createReport } from '../operations.ts';
+import { startAutoCompaction } from './auto-compaction.ts';
+import { readHashKv } from './hash-check.ts';
+import { LeaseExpiry } from './lease-expiry.ts';
+import { MembershipChanges } from './membership-changes.ts';
+import { reportTaskFailure } from '../task-failure.ts';
 
 export class Leader {
   readonly #deps: BaseMemberDeps;

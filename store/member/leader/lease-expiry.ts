@@ -5,11 +5,11 @@
 // A paused leader may have been replaced, and its leases renewed elsewhere. It therefore confirms
 // its leadership before revoking, and proposes each revoke only for its own term
 // (etcd-io/etcd#20418).
-import type { Clock } from '../../../runtime/time/clock.js';
-import type { Replica } from '../../consensus/replica.js';
-import { StoreError } from '../../errors.js';
-import type { Lease } from '../../kv.js';
-import { defaultLeaseCheckpointMs } from '../../state/leases.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import type { Replica } from '../../consensus/replica.ts';
+import { StoreError } from '../../errors.ts';
+import type { Lease } from '../../kv.ts';
+import { defaultLeaseCheckpointMs } from '../../state/leases.ts';
 
 const expiryEveryMs = 500;
 /** Limits concurrent revokes as etcd does, so that mass expiry cannot starve other writes. */

@@ -1,14 +1,14 @@
 // Performs membership changes on the leader, one at a time. Only the leader knows which members are
 // reachable and how far a learner has caught up. Each response lists the resulting members.
-import { refuse, type ChangeOutcome, type JoinRequest } from '../../cluster-operations.js';
-import { computeMemberId } from '../../consensus/identity.js';
-import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
-import type { ConfChange } from '../../consensus/raft/message.js';
-import { StoreError } from '../../errors.js';
-import { encodeMember } from '../../state/members.js';
-import type { BaseMemberDeps } from '../member-deps.js';
-import { checkJoin, findReplaced } from './check-join.js';
-import { checkAdd, checkPromote, checkRemove, type Health } from './reconfiguration.js';
+import { refuse, type ChangeOutcome, type JoinRequest } from '../../cluster-operations.ts';
+import { computeMemberId } from '../../consensus/identity.ts';
+import type { PeerReply, PeerRequest } from '../../consensus/peer-request.ts';
+import type { ConfChange } from '../../consensus/raft/message.ts';
+import { StoreError } from '../../errors.ts';
+import { encodeMember } from '../../state/members.ts';
+import type { BaseMemberDeps } from '../member-deps.ts';
+import { checkJoin, findReplaced } from './check-join.ts';
+import { checkAdd, checkPromote, checkRemove, type Health } from './reconfiguration.ts';
 
 const noContext = new Uint8Array(0);
 

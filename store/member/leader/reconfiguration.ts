@@ -1,7 +1,7 @@
 // Implements etcd's --strict-reconfig-check, which rejects membership changes that could lose the
 // quorum. A majority of the resulting voters must have started and must be reachable.
-import { StoreError, type StoreErrorCode } from '../../errors.js';
-import type { MemberInfo } from '../../member-api.js';
+import { StoreError, type StoreErrorCode } from '../../errors.ts';
+import type { MemberInfo } from '../../member-api.ts';
 
 /** The connectivity of the members as seen by the leader, `self`. */
 export interface Health {

@@ -1,10 +1,10 @@
 // Decides how a member starts. The decision is a pure function of the flags, the data directory and
 // the answer of the --join target. start-replica.ts carries it out, and membership-guard.ts repeats
 // the part about the target while the member runs.
-import type { ClusterStatus } from '../../cluster-operations.js';
-import type { ForeignCaller } from '../../consensus/transport.js';
-import { sameUrls } from '../peer-urls.js';
-import { refusals } from './refusals.js';
+import type { ClusterStatus } from '../../cluster-operations.ts';
+import type { ForeignCaller } from '../../consensus/transport.ts';
+import { sameUrls } from '../peer-urls.ts';
+import { refusals } from './refusals.ts';
 import {
   isAlone,
   otherVoters,
@@ -12,8 +12,8 @@ import {
   type StartFlags,
   type StoredMember,
   type Target,
-} from './start-inputs.js';
-import { relateTarget } from './target-relation.js';
+} from './start-inputs.ts';
+import { relateTarget } from './target-relation.ts';
 
 export type StartDecision =
   | { readonly type: 'create' | 'repair' }

@@ -2,7 +2,7 @@
 // that record, a supervisor's restart would make the member an established server.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { syncPath } from '../../../runtime/files/sync-path.js';
+import { syncPath } from '../../../runtime/files/sync-path.ts';
 
 /** It is in `member/`, so that it goes away with the data that it describes. */
 const markerPath = (dataDir: string): string => join(dataDir, 'member', 'disputed');

@@ -1,15 +1,15 @@
 // Before a member creates a cluster of its own, it listens for a cluster that still counts on it.
 // It has stored nothing by then, so a refusal leaves the data directory ready for --join.
-import { sleep } from '../../../runtime/time/clock.js';
-import { idleHandlers } from '../../consensus/idle-handlers.js';
-import type { ForeignCaller } from '../../consensus/transport.js';
-import type { LogIdentity } from '../../consensus/wal/record.js';
-import { StoreError } from '../../errors.js';
-import { completeHistoryId, partialHistoryId } from '../../state/history-id.js';
-import { BootstrapError } from '../bootstrap.js';
-import type { BaseMemberDeps } from '../member-deps.js';
-import { refusals } from './refusals.js';
-import { toStartFlags } from './start-inputs.js';
+import { sleep } from '../../../runtime/time/clock.ts';
+import { idleHandlers } from '../../consensus/idle-handlers.ts';
+import type { ForeignCaller } from '../../consensus/transport.ts';
+import type { LogIdentity } from '../../consensus/wal/record.ts';
+import { StoreError } from '../../errors.ts';
+import { completeHistoryId, partialHistoryId } from '../../state/history-id.ts';
+import { BootstrapError } from '../bootstrap.ts';
+import type { BaseMemberDeps } from '../member-deps.ts';
+import { refusals } from './refusals.ts';
+import { toStartFlags } from './start-inputs.ts';
 
 /** Peers redial every 100 ms, so by then they have called, if they are running. */
 const waitMs = 500;

@@ -1,21 +1,21 @@
 // Checks, while a member runs, that it is in the cluster that its flags name. The --join target may
 // have been down at the start, and a member that is alone can be contradicted at any time.
-import { sleep } from '../../../runtime/time/clock.js';
-import { dayMs } from '../../../runtime/time/time-units.js';
-import { scaleToElection } from '../../consensus/limits.js';
-import type { ForeignCaller } from '../../consensus/transport.js';
-import { StoreError } from '../../errors.js';
-import { BootstrapError } from '../bootstrap.js';
-import type { BaseMemberDeps } from '../member-deps.js';
-import { decideOnCaller, decideOnTarget } from './decide-start.js';
-import { isMarkedDisputed, markDisputed } from './disputed-marker.js';
+import { sleep } from '../../../runtime/time/clock.ts';
+import { dayMs } from '../../../runtime/time/time-units.ts';
+import { scaleToElection } from '../../consensus/limits.ts';
+import type { ForeignCaller } from '../../consensus/transport.ts';
+import { StoreError } from '../../errors.ts';
+import { BootstrapError } from '../bootstrap.ts';
+import type { BaseMemberDeps } from '../member-deps.ts';
+import { decideOnCaller, decideOnTarget } from './decide-start.ts';
+import { isMarkedDisputed, markDisputed } from './disputed-marker.ts';
 import {
   describeStoredMember,
   isAlone,
   toStartFlags,
   type StoredMember,
   type Target,
-} from './start-inputs.js';
+} from './start-inputs.ts';
 
 const answerTimeoutMs = 10_000;
 const pollMs = 2_000;

@@ -1,9 +1,9 @@
 // The reasons for which a member refuses to start. Each names the cause and the next command.
 import { resolve } from 'node:path';
-import { shellQuote } from '../../../runtime/shell/shell-quote.js';
-import type { ForeignCaller } from '../../consensus/transport.js';
-import type { MemberInfo } from '../../member-api.js';
-import type { StartFlags, StoredMember } from './start-inputs.js';
+import { shellQuote } from '../../../runtime/shell/shell-quote.ts';
+import type { ForeignCaller } from '../../consensus/transport.ts';
+import type { MemberInfo } from '../../member-api.ts';
+import type { StartFlags, StoredMember } from './start-inputs.ts';
 
 /**
  * The server's working directory may be the mistake. A relative path would not show that, and in

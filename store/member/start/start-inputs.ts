@@ -1,11 +1,11 @@
 // The inputs of decide-start.ts: the flags, the answer of the --join target, and what is on disk.
-import type { TargetAnswer } from '../../cluster-operations.js';
-import { DamagedReplica } from '../../consensus/open-replica.js';
-import type { Membership } from '../../consensus/raft/message.js';
-import type { Replica } from '../../consensus/replica.js';
-import type { MemberInfo } from '../../member-api.js';
-import { hasStartedEmpty } from '../../state/history-id.js';
-import type { MemberSettings } from '../options.js';
+import type { TargetAnswer } from '../../cluster-operations.ts';
+import { DamagedReplica } from '../../consensus/open-replica.ts';
+import type { Membership } from '../../consensus/raft/message.ts';
+import type { Replica } from '../../consensus/replica.ts';
+import type { MemberInfo } from '../../member-api.ts';
+import { hasStartedEmpty } from '../../state/history-id.ts';
+import type { MemberSettings } from '../options.ts';
 
 export type StartFlags = Pick<
   MemberSettings,

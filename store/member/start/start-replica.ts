@@ -1,28 +1,28 @@
 // Gathers the inputs of decide-start.ts, and carries out its decision.
-import { sleep } from '../../../runtime/time/clock.js';
-import type { ClusterStatus } from '../../cluster-operations.js';
-import { scaleToElection } from '../../consensus/limits.js';
-import { DamagedReplica } from '../../consensus/open-replica.js';
-import type { ReplicaStart } from '../../consensus/replica-deps.js';
-import type { Replica } from '../../consensus/replica.js';
-import { isSegmentName } from '../../consensus/wal/segments.js';
-import { StoreError } from '../../errors.js';
-import type { MemberInfo } from '../../member-api.js';
-import { readApplied } from '../../state/state.js';
+import { sleep } from '../../../runtime/time/clock.ts';
+import type { ClusterStatus } from '../../cluster-operations.ts';
+import { scaleToElection } from '../../consensus/limits.ts';
+import { DamagedReplica } from '../../consensus/open-replica.ts';
+import type { ReplicaStart } from '../../consensus/replica-deps.ts';
+import type { Replica } from '../../consensus/replica.ts';
+import { isSegmentName } from '../../consensus/wal/segments.ts';
+import { StoreError } from '../../errors.ts';
+import type { MemberInfo } from '../../member-api.ts';
+import { readApplied } from '../../state/state.ts';
 import {
   BootstrapError,
   bootstrapNewCluster,
   fetchMembersFromPeers,
   joinCluster,
   toBootstrapPlan,
-} from '../bootstrap.js';
-import { addSelfAsLearner, listPeers, type JoinDeps } from '../join.js';
-import type { MemberStorage } from '../member-storage.js';
-import type { MemberSettings } from '../options.js';
-import { sameAddresses, sameUrls } from '../peer-urls.js';
-import { probePeerUrl } from '../probe-peer-url.js';
-import { decideStart } from './decide-start.js';
-import { listenForCallers } from './listen-for-callers.js';
+} from '../bootstrap.ts';
+import { addSelfAsLearner, listPeers, type JoinDeps } from '../join.ts';
+import type { MemberStorage } from '../member-storage.ts';
+import type { MemberSettings } from '../options.ts';
+import { sameAddresses, sameUrls } from '../peer-urls.ts';
+import { probePeerUrl } from '../probe-peer-url.ts';
+import { decideStart } from './decide-start.ts';
+import { listenForCallers } from './listen-for-callers.ts';
 import {
   describeStoredMember,
   isAlone,
@@ -30,7 +30,7 @@ import {
   type Target,
   type DiskState,
   type StoredMember,
-} from './start-inputs.js';
+} from './start-inputs.ts';
 
 export interface StartDeps extends Omit<JoinDeps, 'cluster'> {
   /** Undefined if nothing is stored. */

@@ -1,8 +1,8 @@
 // Says what the server that --join names is to a member that has data.
-import type { ClusterStatus } from '../../cluster-operations.js';
-import { formatId } from '../../consensus/identity.js';
-import { historiesConflict } from '../../state/history-id.js';
-import { isAlone, type StoredMember, type Target } from './start-inputs.js';
+import type { ClusterStatus } from '../../cluster-operations.ts';
+import { formatId } from '../../consensus/identity.ts';
+import { historiesConflict } from '../../state/history-id.ts';
+import { isAlone, type StoredMember, type Target } from './start-inputs.ts';
 
 export type TargetRelation =
   /** It is this process or one of its peers, or there is no --join. */

@@ -1,6 +1,6 @@
 // Tracks reads that span several event-loop iterations. Their revisions are not physically
 // compacted, and the backend stays open, until they finish. These reads never wait for a client.
-import { StoreError } from '../../errors.js';
+import { StoreError } from '../../errors.ts';
 
 export class ActiveReads {
   readonly #revisions = new Map<symbol, number>();

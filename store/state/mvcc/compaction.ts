@@ -1,15 +1,15 @@
 // MVCC compaction. Old revisions become unreadable immediately, and are deleted in the background
 // in small batches. The `meta` bucket records the scheduled and the finished revision, so an
 // interrupted compaction resumes at the next start. KeyIndex.compactKey decides what is deleted.
-import type { Clock } from '../../../runtime/time/clock.js';
-import { StoreError } from '../../errors.js';
-import type { HashRequest, KeyHash } from './hash-kv.js';
-import { countCompactable } from './key-index.js';
-import type { Keyspace } from './keyspace.js';
-import { parseRevisionKey, encodeRevisionKey } from './revision.js';
-import type { ActiveReads } from './active-reads.js';
-import type { Backend } from '../../backend/backend.js';
-import type { WriteBuffer } from '../../backend/write-buffer.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { StoreError } from '../../errors.ts';
+import type { HashRequest, KeyHash } from './hash-kv.ts';
+import { countCompactable } from './key-index.ts';
+import type { Keyspace } from './keyspace.ts';
+import { parseRevisionKey, encodeRevisionKey } from './revision.ts';
+import type { ActiveReads } from './active-reads.ts';
+import type { Backend } from '../../backend/backend.ts';
+import type { WriteBuffer } from '../../backend/write-buffer.ts';
 
 const scheduledKey = Buffer.from('scheduledCompactRev');
 const finishedKey = Buffer.from('finishedCompactRev');

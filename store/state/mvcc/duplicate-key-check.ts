@@ -4,9 +4,9 @@
 // together. A branch is walked in the order deletes, nested transactions, puts. Each put must not
 // be put or deleted by anything walked earlier that can run with it. This order reproduces etcd's
 // rule that a nested transaction may delete what an earlier one has put.
-import { StoreError } from '../../errors.js';
-import type { Op } from '../../kv.js';
-import { keyToString, toStringRange, type StringRange } from '../../backend/sorted-map.js';
+import { StoreError } from '../../errors.ts';
+import type { Op } from '../../kv.ts';
+import { keyToString, toStringRange, type StringRange } from '../../backend/sorted-map.ts';
 
 interface Branch {
   readonly puts: string[];

@@ -5,16 +5,16 @@
 // An entry at or below the compaction revision is hashed only if it is its key's latest live
 // version at the requested revision. As in etcd, if no key is live at that revision, the compaction
 // revision is used instead.
-import { crc32c } from '../../backend/crc32c.js';
-import { recordAt, type KeyIndex } from './key-index.js';
-import type { Keyspace } from './keyspace.js';
-import { parseRevisionKey } from './revision.js';
-import { decodeKeyValue } from '../codec.js';
-import type { ActiveReads } from './active-reads.js';
-import { keyToString } from '../../backend/sorted-map.js';
-import type { BucketEntry, Backend } from '../../backend/backend.js';
-import type { WriteBuffer } from '../../backend/write-buffer.js';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { crc32c } from '../../backend/crc32c.ts';
+import { recordAt, type KeyIndex } from './key-index.ts';
+import type { Keyspace } from './keyspace.ts';
+import { parseRevisionKey } from './revision.ts';
+import { decodeKeyValue } from '../codec.ts';
+import type { ActiveReads } from './active-reads.ts';
+import { keyToString } from '../../backend/sorted-map.ts';
+import type { BucketEntry, Backend } from '../../backend/backend.ts';
+import type { WriteBuffer } from '../../backend/write-buffer.ts';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
 
 export interface KeyHash {
   readonly hash: number;

@@ -1,12 +1,12 @@
 // Rebuilds the key index and each lease's key set from the backend, at startup and when a snapshot
 // is received. It runs incrementally, because a million entries take seconds.
-import { KeyIndex } from './key-index.js';
-import { parseRevisionKey } from './revision.js';
-import { decodeKeyValue, decodeLease, tombstoneKeyValue, type LeaseRecord } from '../codec.js';
-import { keyToString } from '../../backend/sorted-map.js';
-import type { BucketEntry, Backend, Outline } from '../../backend/backend.js';
-import type { Incremental } from '../../../runtime/scheduler/incremental.js';
-import { entryWork } from '../work-meter.js';
+import { KeyIndex } from './key-index.ts';
+import { parseRevisionKey } from './revision.ts';
+import { decodeKeyValue, decodeLease, tombstoneKeyValue, type LeaseRecord } from '../codec.ts';
+import { keyToString } from '../../backend/sorted-map.ts';
+import type { BucketEntry, Backend, Outline } from '../../backend/backend.ts';
+import type { Incremental } from '../../../runtime/scheduler/incremental.ts';
+import { entryWork } from '../work-meter.ts';
 
 export interface RestoredIndex {
   readonly index: KeyIndex;

@@ -6,7 +6,7 @@ import {
   sortedMap,
   type SortedMap,
   type StringRange,
-} from '../../backend/sorted-map.js';
+} from '../../backend/sorted-map.ts';
 
 export interface KeyRecord {
   readonly main: number;

@@ -1,10 +1,10 @@
 // Iterates incrementally over the keys that are live at a revision. Ranges, compares and deletes
 // all use it.
-import type { KeyRange } from '../../kv.js';
-import { recordAt, type KeyEntry, type KeyIndex, type KeyRecord } from './key-index.js';
-import { keyToString, toStringRange, type StringRange } from '../../backend/sorted-map.js';
-import type { Incremental } from '../../../runtime/scheduler/incremental.js';
-import type { WorkMeter } from '../work-meter.js';
+import type { KeyRange } from '../../kv.ts';
+import { recordAt, type KeyEntry, type KeyIndex, type KeyRecord } from './key-index.ts';
+import { keyToString, toStringRange, type StringRange } from '../../backend/sorted-map.ts';
+import type { Incremental } from '../../../runtime/scheduler/incremental.ts';
+import type { WorkMeter } from '../work-meter.ts';
 
 export interface IndexedKeys {
   readonly index: KeyIndex;

@@ -4,25 +4,25 @@
 // Invariants: the index holds exactly the entries of the `key` bucket plus those in the write
 // buffer, and an open revision with changes is finalized before the next command runs.
 import assert from 'node:assert/strict';
-import type { KeyRange, KeyValue, WatchEvent } from '../../kv.js';
-import type { KeyEntry, KeyIndex, KeyRecord } from './key-index.js';
-import { RangeCountCache } from './range-count-cache.js';
-import { forEachLiveKey } from './key-iterator.js';
+import type { KeyRange, KeyValue, WatchEvent } from '../../kv.ts';
+import type { KeyEntry, KeyIndex, KeyRecord } from './key-index.ts';
+import { RangeCountCache } from './range-count-cache.ts';
+import { forEachLiveKey } from './key-iterator.ts';
 import {
   recentChangeBytes,
   RecentRevisions,
   type RecentLimits,
   type KeyChange,
-} from './recent-revisions.js';
-import { encodeRevisionKey } from './revision.js';
-import { decodeKeyValue, encodeKeyValue, tombstoneKeyValue } from '../codec.js';
-import { estimateStoredBytes, type RestoredIndex } from './index-restore.js';
-import { stringToKey, keyToString } from '../../backend/sorted-map.js';
-import type { Backend } from '../../backend/backend.js';
-import { TombstonePool } from './tombstone-pool.js';
-import type { WriteBuffer } from '../../backend/write-buffer.js';
-import type { Incremental } from '../../../runtime/scheduler/incremental.js';
-import { chargeWork, type WorkMeter } from '../work-meter.js';
+} from './recent-revisions.ts';
+import { encodeRevisionKey } from './revision.ts';
+import { decodeKeyValue, encodeKeyValue, tombstoneKeyValue } from '../codec.ts';
+import { estimateStoredBytes, type RestoredIndex } from './index-restore.ts';
+import { stringToKey, keyToString } from '../../backend/sorted-map.ts';
+import type { Backend } from '../../backend/backend.ts';
+import { TombstonePool } from './tombstone-pool.ts';
+import type { WriteBuffer } from '../../backend/write-buffer.ts';
+import type { Incremental } from '../../../runtime/scheduler/incremental.ts';
+import { chargeWork, type WorkMeter } from '../work-meter.ts';
 
 const noBytes = new Uint8Array(0);
 /** The work units for writing a tombstone. See work-meter.ts. */

@@ -1,7 +1,7 @@
 // Caches how many keys follow a page of a paginated range. etcd's response counts the whole range
 // regardless of the limit, so paging through a million keys would otherwise count half a million
 // per page on average. The count at a fixed revision never changes.
-import { keyToString } from '../../backend/sorted-map.js';
+import { keyToString } from '../../backend/sorted-map.ts';
 
 /** Smaller counts are cheap enough to recompute. */
 const minCachedCount = 1_000;

@@ -1,18 +1,18 @@
 // Serves range queries in etcd's order: read, filter by revision, sort, limit. A query runs
 // incrementally at a fixed revision. Concurrent writes have later revisions, and ActiveReads holds
 // back compaction.
-import { StoreError } from '../../errors.js';
-import type { KeyValue, RangeQuery, RangeResult, SortTarget } from '../../kv.js';
-import { copyRecord, type KeyEntry, type KeyRecord } from './key-index.js';
-import type { Keyspace } from './keyspace.js';
-import { forEachLiveKey, stopIteration } from './key-iterator.js';
-import { compareKeys } from '../../backend/sorted-map.js';
+import { StoreError } from '../../errors.ts';
+import type { KeyValue, RangeQuery, RangeResult, SortTarget } from '../../kv.ts';
+import { copyRecord, type KeyEntry, type KeyRecord } from './key-index.ts';
+import type { Keyspace } from './keyspace.ts';
+import { forEachLiveKey, stopIteration } from './key-iterator.ts';
+import { compareKeys } from '../../backend/sorted-map.ts';
 import {
   runToCompletion,
   sortIncrementally,
   type Incremental,
-} from '../../../runtime/scheduler/incremental.js';
-import { entryWork, type WorkMeter } from '../work-meter.js';
+} from '../../../runtime/scheduler/incremental.ts';
+import { entryWork, type WorkMeter } from '../work-meter.ts';
 
 /** Throws 'compacted' or 'future-revision' if `revision` cannot be read. */
 export function checkRevision(

@@ -2,7 +2,7 @@
 // data that the backend has not committed yet. It holds a contiguous run of revisions up to the
 // current one. Count and size limits apply, but only committed revisions are evicted.
 import assert from 'node:assert/strict';
-import type { KeyValue, WatchEvent } from '../../kv.js';
+import type { KeyValue, WatchEvent } from '../../kv.ts';
 
 /** One change to a key. `eventWithPrevious` is filled in when a watcher first needs prevKv. */
 export interface KeyChange {

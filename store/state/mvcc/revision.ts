@@ -1,7 +1,7 @@
 // Encodes the keys of the `key` bucket as etcd does: an 8-byte big-endian main revision, '_', an
 // 8-byte sub-revision, and a final 't' for a tombstone. Byte order is revision order.
 import assert from 'node:assert/strict';
-import { readCounter } from '../../backend/backend.js';
+import { readCounter } from '../../backend/backend.ts';
 
 export interface RevisionKey {
   readonly main: number;

@@ -2,7 +2,7 @@
 // together, so they can share memory. Otherwise, deleting half a million keys would create as many
 // buffers, and garbage collection would delay writes.
 import { Buffer } from 'node:buffer';
-import { tombstonePrefix } from '../codec.js';
+import { tombstonePrefix } from '../codec.ts';
 
 const maxSlabBytes = 64 << 10;
 

@@ -1,9 +1,9 @@
 // Validates a transaction without looking at any data. Both branches are checked, regardless of
 // which one would run. The proposer validates with its operation limit, and apply validates again
 // without one.
-import { StoreError } from '../../errors.js';
-import type { Op, Txn } from '../../kv.js';
-import { checkDuplicateKeys } from './duplicate-key-check.js';
+import { StoreError } from '../../errors.ts';
+import type { Op, Txn } from '../../kv.ts';
+import { checkDuplicateKeys } from './duplicate-key-check.ts';
 
 /**
  * Throws StoreError if invalid. A nested transaction's limit is `maxOps` minus its parent's size.

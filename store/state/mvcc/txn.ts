@@ -2,7 +2,7 @@
 // before the transaction and select the branches. Those branches are fully checked before the first
 // write, so a failed transaction has no effect. The operations then run in order, each seeing
 // earlier writes. This is incremental, but no other write runs until it finishes.
-import { StoreError } from '../../errors.js';
+import { StoreError } from '../../errors.ts';
 import type {
   Compare,
   KeyValue,
@@ -13,14 +13,14 @@ import type {
   RangeResult,
   Txn,
   TxnResult,
-} from '../../kv.js';
-import type { KeyRecord } from './key-index.js';
-import type { Keyspace } from './keyspace.js';
-import { fewLiveRecords, forEachLiveKey, liveRecord, stopIteration } from './key-iterator.js';
-import { checkRevision, collectRange, type KeyValuesFilter } from './range.js';
-import { keyToString } from '../../backend/sorted-map.js';
-import type { Incremental } from '../../../runtime/scheduler/incremental.js';
-import { entryWork, chargeWork, type WorkMeter } from '../work-meter.js';
+} from '../../kv.ts';
+import type { KeyRecord } from './key-index.ts';
+import type { Keyspace } from './keyspace.ts';
+import { fewLiveRecords, forEachLiveKey, liveRecord, stopIteration } from './key-iterator.ts';
+import { checkRevision, collectRange, type KeyValuesFilter } from './range.ts';
+import { keyToString } from '../../backend/sorted-map.ts';
+import type { Incremental } from '../../../runtime/scheduler/incremental.ts';
+import { entryWork, chargeWork, type WorkMeter } from '../work-meter.ts';
 
 export interface TxnContext {
   readonly keyspace: Keyspace;

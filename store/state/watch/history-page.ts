@@ -1,10 +1,10 @@
 // A run of consecutive changes from the store's history. It is decoded once, and then serves every
 // watcher whose position lies in it. A page stays valid, because history is only ever compacted.
-import type { Backend, BucketEntry } from '../../backend/backend.js';
-import { compareKeys, type StringRange } from '../../backend/sorted-map.js';
-import type { Keyspace } from '../mvcc/keyspace.js';
-import type { KeyChange } from '../mvcc/recent-revisions.js';
-import { encodeRevisionKey, parseRevisionKey } from '../mvcc/revision.js';
+import type { Backend, BucketEntry } from '../../backend/backend.ts';
+import { compareKeys, type StringRange } from '../../backend/sorted-map.ts';
+import type { Keyspace } from '../mvcc/keyspace.ts';
+import type { KeyChange } from '../mvcc/recent-revisions.ts';
+import { encodeRevisionKey, parseRevisionKey } from '../mvcc/revision.ts';
 
 /** The place of a change in the history: its revision, and its index in that revision. */
 export interface HistoryPosition {

@@ -2,7 +2,7 @@
 // range start, in which the midpoint of each subarray records that subarray's greatest end. Equal
 // ranges share a node, so a thousand watchers of one prefix cost one comparison. The tree is
 // rebuilt lazily, because changes are rarer than lookups.
-import { compareKeys, laterEnd, type StringRange } from '../../backend/sorted-map.js';
+import { compareKeys, laterEnd, type StringRange } from '../../backend/sorted-map.ts';
 
 interface Group<T> {
   readonly range: StringRange;

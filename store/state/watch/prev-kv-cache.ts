@@ -1,11 +1,11 @@
 // Looks up an event's prevKv for the first watcher that needs it, and shares it with the other
 // watchers in the same synchronous run. It is then released, because recent events are retained for
 // a long time and their size limit does not count it.
-import type { WatchEvent } from '../../kv.js';
-import { recordAt } from '../mvcc/key-index.js';
-import type { Keyspace } from '../mvcc/keyspace.js';
-import type { KeyChange } from '../mvcc/recent-revisions.js';
-import { entryWork } from '../work-meter.js';
+import type { WatchEvent } from '../../kv.ts';
+import { recordAt } from '../mvcc/key-index.ts';
+import type { Keyspace } from '../mvcc/keyspace.ts';
+import type { KeyChange } from '../mvcc/recent-revisions.ts';
+import { entryWork } from '../work-meter.ts';
 
 export interface ReadableState {
   readonly keyspace: Keyspace;

@@ -1,11 +1,11 @@
 // Deduplicates large events that watchers replay from the backend. Watchers that start at the same
 // revision share one copy of each, for as long as any of them holds it.
-import type { WatchEvent } from '../../kv.js';
-import type { KeyChange } from '../mvcc/recent-revisions.js';
-import { parseRevisionKey } from '../mvcc/revision.js';
-import { decodeKeyValue, tombstoneKeyValue } from '../codec.js';
-import { keyToString } from '../../backend/sorted-map.js';
-import type { BucketEntry } from '../../backend/backend.js';
+import type { WatchEvent } from '../../kv.ts';
+import type { KeyChange } from '../mvcc/recent-revisions.ts';
+import { parseRevisionKey } from '../mvcc/revision.ts';
+import { decodeKeyValue, tombstoneKeyValue } from '../codec.ts';
+import { keyToString } from '../../backend/sorted-map.ts';
+import type { BucketEntry } from '../../backend/backend.ts';
 
 const maxEntries = 1_000;
 /** Smaller values are not worth a lookup. */

@@ -11,13 +11,13 @@
 // A watcher of one key skips the revisions between that key's changes, which the index knows. It
 // needs at most one page for each of those changes, however long the history is.
 import { setImmediate } from 'node:timers';
-import { StoreError } from '../../errors.js';
-import { firstRecordFrom } from '../mvcc/key-index.js';
-import type { WorkMeter } from '../work-meter.js';
-import { comparePositions, HistoryPage, type HistorySource } from './history-page.js';
-import type { PrevKvCache } from './prev-kv-cache.js';
-import { ReplayCache } from './replay-cache.js';
-import type { Watcher } from './watcher.js';
+import { StoreError } from '../../errors.ts';
+import { firstRecordFrom } from '../mvcc/key-index.ts';
+import type { WorkMeter } from '../work-meter.ts';
+import { comparePositions, HistoryPage, type HistorySource } from './history-page.ts';
+import type { PrevKvCache } from './prev-kv-cache.ts';
+import { ReplayCache } from './replay-cache.ts';
+import type { Watcher } from './watcher.ts';
 
 /** The work units for searching a page for one watcher, and for offering it one change. */
 const searchWork = 10;

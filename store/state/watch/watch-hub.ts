@@ -4,15 +4,15 @@
 // bounded queue, and nothing more until it reads again.
 import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers';
-import { StoreError } from '../../errors.js';
-import type { WatchEvent, WatchQuery } from '../../kv.js';
-import { IntervalTree } from './interval-tree.js';
-import type { RevisionChanges } from '../mvcc/keyspace.js';
-import { PrevKvCache } from './prev-kv-cache.js';
-import type { KeyChange } from '../mvcc/recent-revisions.js';
-import { ReplayLoop, type WatchedState } from './replay-loop.js';
-import { Watcher, type WatcherLimits, type StoreWatcherSource } from './watcher.js';
-import type { Incremental } from '../../../runtime/scheduler/incremental.js';
+import { StoreError } from '../../errors.ts';
+import type { WatchEvent, WatchQuery } from '../../kv.ts';
+import { IntervalTree } from './interval-tree.ts';
+import type { RevisionChanges } from '../mvcc/keyspace.ts';
+import { PrevKvCache } from './prev-kv-cache.ts';
+import type { KeyChange } from '../mvcc/recent-revisions.ts';
+import { ReplayLoop, type WatchedState } from './replay-loop.ts';
+import { Watcher, type WatcherLimits, type StoreWatcherSource } from './watcher.ts';
+import type { Incremental } from '../../../runtime/scheduler/incremental.ts';
 
 /** The work units for matching one change against the watchers. */
 const offerWork = 6;

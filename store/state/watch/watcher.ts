@@ -3,11 +3,11 @@
 // queue overflowed. Whenever its queue is empty, the ReplayLoop then refills it from `position`,
 // until it has caught up.
 import assert from 'node:assert/strict';
-import type { WatchBatch, WatchEvent, WatchQuery } from '../../kv.js';
-import type { PollableWatch } from '../../member-api.js';
-import { isSingleKey, toStringRange, type StringRange } from '../../backend/sorted-map.js';
-import type { KeyChange } from '../mvcc/recent-revisions.js';
-import type { HistoryPosition } from './history-page.js';
+import type { WatchBatch, WatchEvent, WatchQuery } from '../../kv.ts';
+import type { PollableWatch } from '../../member-api.ts';
+import { isSingleKey, toStringRange, type StringRange } from '../../backend/sorted-map.ts';
+import type { KeyChange } from '../mvcc/recent-revisions.ts';
+import type { HistoryPosition } from './history-page.ts';
 
 export interface WatcherLimits {
   readonly maxQueueBatches: number;

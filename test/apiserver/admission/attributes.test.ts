@@ -1,8 +1,7 @@
 // The fields are those of AdmissionRequest in admission.k8s.io/v1, which omits empty ones.
-import { expect, it } from '@jest/globals';
-import { buildRequestAttributes } from '../../../apiserver/admission/attributes.js';
-import { requestOf } from './plugins/admit.js';
-import { userOf } from '../auth/attributes.js';
+import { buildRequestAttributes } from '../../../apiserver/admission/attributes.ts';
+import { requestOf } from './plugins/admit.ts';
+import { userOf } from '../auth/attributes.ts';
 
 it('the attributes of a subresource request name the matched and the requested version', () => {
   const identity = { uid: '1', extra: { scope: ['a'] } };

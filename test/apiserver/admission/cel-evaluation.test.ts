@@ -1,8 +1,7 @@
-import { expect, it, jest } from '@jest/globals';
-import { evaluate } from '../../../apiserver/admission/cel-evaluation.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { scheduler } from '../../../runtime/scheduler/scheduler.js';
-import { compile } from '../../../apiserver/cel/environment.js';
+import { evaluate } from '../../../apiserver/admission/cel-evaluation.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { scheduler } from '../../../runtime/scheduler/scheduler.ts';
+import { compile } from '../../../apiserver/cel/environment.ts';
 
 const program = compile('true', { variables: {} });
 

@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { AdmissionChain, displayName } from '../../../apiserver/admission/chain.js';
-import { requireInput } from '../../../apiserver/admission/inputs.js';
-import { requestOf, runAdmission } from './plugins/admit.js';
+import { AdmissionChain, displayName } from '../../../apiserver/admission/chain.ts';
+import { requireInput } from '../../../apiserver/admission/inputs.ts';
+import { requestOf, runAdmission } from './plugins/admit.ts';
 
 const managed = {
   manager: 'a',

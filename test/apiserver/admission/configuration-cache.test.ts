@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { ConfigurationCache } from '../../../apiserver/admission/configuration-cache.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { ConfigurationCache } from '../../../apiserver/admission/configuration-cache.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 const resource = 'validatingwebhookconfigurations';
 const target = { resource, group: 'admissionregistration.k8s.io' };

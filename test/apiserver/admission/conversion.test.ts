@@ -1,15 +1,14 @@
 // Tests policies and webhooks that match a different version of a custom resource than the request
 // uses (`matchPolicy: Equivalent`).
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../cluster/index.js';
-import { host, hostCrd, startConverter } from '../../support/mock-servers/converted-hosts.js';
-import type { Review, WebhookServer } from '../../support/mock-servers/webhook-server.js';
+import { startCluster, type Cluster } from '../../../cluster/index.ts';
+import { host, hostCrd, startConverter } from '../../support/mock-servers/converted-hosts.ts';
+import type { Review, WebhookServer } from '../../support/mock-servers/webhook-server.ts';
 import {
   convertForAdmission,
   equivalentResourceMapper,
-} from '../../../apiserver/admission/conversion.js';
-import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import { builtInRegistry, requestOf } from './plugins/admit.js';
+} from '../../../apiserver/admission/conversion.ts';
+import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import { builtInRegistry, requestOf } from './plugins/admit.ts';
 
 const version = (name: string, own: string, storage: boolean, served = true) => ({
   name,

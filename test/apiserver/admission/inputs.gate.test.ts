@@ -1,10 +1,9 @@
 // Tests writes whose inputs change while a webhook is called.
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { startWebhook } from '../../support/mock-servers/webhook-server.js';
-import { crd, namespace, pod } from '../../support/objects/objects.js';
-import { start } from '../../support/servers/cluster-in-process.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { startWebhook } from '../../support/mock-servers/webhook-server.ts';
+import { crd, namespace, pod } from '../../support/objects/objects.ts';
+import { start } from '../../support/servers/cluster-in-process.ts';
 
 const team = { namespace: 'team' };
 const object = (kind, name, spec) => ({

@@ -1,13 +1,12 @@
-import { expect, it, jest } from '@jest/globals';
 import {
   createEntryGetter,
   createEntryLister,
   memoizeByEntry,
   createNamespaceIterator,
-} from '../../../apiserver/admission/listers.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { builtInRegistry } from './plugins/admit.js';
+} from '../../../apiserver/admission/listers.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { builtInRegistry } from './plugins/admit.ts';
 
 it('the listers read one namespace or all, and give the range that must stay unchanged', async () => {
   const fixture = await new RestFixture().open();

@@ -1,7 +1,6 @@
 // Tests a namespace with more ResourceQuotas than one transaction can update.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../cluster/testing/index.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { testCluster } from '../../../cluster/testing/index.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

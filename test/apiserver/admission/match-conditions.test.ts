@@ -1,7 +1,6 @@
 // Tests the matchConditions of webhooks and admission policies.
-import { expect, it } from '@jest/globals';
-import { evaluateMatchConditions } from '../../../apiserver/admission/match-conditions.js';
-import { compile } from '../../../apiserver/cel/environment.js';
+import { evaluateMatchConditions } from '../../../apiserver/admission/match-conditions.ts';
+import { compile } from '../../../apiserver/cel/environment.ts';
 
 it('stops evaluating match conditions when the request is aborted', async () => {
   const expression = '[1, 2, 3].all(a, a > 0)';

@@ -1,12 +1,11 @@
 // The cases follow "Matching requests" in the Kubernetes documentation of dynamic admission control.
-import { expect, it } from '@jest/globals';
 import {
   matchedResource,
   matchesNamespaceSelector,
   matchesObjectSelector,
   parseMatchCriteria,
-} from '../../../apiserver/admission/matching.js';
-import { requestOf } from './plugins/admit.js';
+} from '../../../apiserver/admission/matching.ts';
+import { requestOf } from './plugins/admit.ts';
 
 const rule = {
   operations: ['UPDATE'],

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { Release } from '../../../apiserver/releases/release.js';
-import { certificateRequest } from '../../support/certificates/certificate-request.js';
-import { OfflineValidator } from '../../../apiserver/rest/offline-validator.js';
+import { Release } from '../../../apiserver/releases/release.ts';
+import { certificateRequest } from '../../support/certificates/certificate-request.ts';
+import { OfflineValidator } from '../../../apiserver/rest/offline-validator.ts';
 
 const validator = new OfflineValidator(new Release({ minor: 34 }));
 const podSpec = { nodeName: 'a', containers: [{ name: 'a', image: 'a' }] };

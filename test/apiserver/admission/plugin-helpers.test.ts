@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
 import {
   matchObject,
   replaceFields,
   unclassifiedError,
-} from '../../../apiserver/admission/plugin-helpers.js';
-import { requestOf } from './plugins/admit.js';
+} from '../../../apiserver/admission/plugin-helpers.ts';
+import { requestOf } from './plugins/admit.ts';
 
 it('matchObject needs the operation, the resource and the group, and no subresource', () => {
   const lines = [

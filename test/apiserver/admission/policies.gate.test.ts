@@ -2,9 +2,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../cluster/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
+import { startCluster, type Cluster } from '../../../cluster/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
 
 let cluster: Cluster;
 beforeAll(async () => {

@@ -1,8 +1,7 @@
 // Tests `reinvocationPolicy`, and the state of a new object during mutating admission.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../cluster/index.js';
-import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
-import { ReinvocationContext } from '../../../apiserver/admission/reinvocation.js';
+import { startCluster, type Cluster } from '../../../cluster/index.ts';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.ts';
+import { ReinvocationContext } from '../../../apiserver/admission/reinvocation.ts';
 
 let hook: WebhookServer;
 let cluster: Cluster;

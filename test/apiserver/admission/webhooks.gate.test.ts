@@ -1,10 +1,9 @@
 // Tests admission webhooks end to end, with a real webhook server and a cluster.
 import { Socket } from 'node:net';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { holdTimeouts } from '../../support/clocks/hold-timeouts.js';
-import { startCluster, type Cluster } from '../../../cluster/index.js';
-import { configMap } from '../../support/objects/objects.js';
-import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
+import { holdTimeouts } from '../../support/clocks/hold-timeouts.ts';
+import { startCluster, type Cluster } from '../../../cluster/index.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.ts';
 
 let hook: WebhookServer;
 let cluster: Cluster;

@@ -1,6 +1,5 @@
 // Tests that strings are quoted like Go's %q verb.
-import { describe, expect, it } from '@jest/globals';
-import { quote } from '../../../apiserver/apimachinery/api-error.js';
+import { quote } from '../../../apiserver/apimachinery/api-error.ts';
 
 describe('quote', () => {
   it.each([

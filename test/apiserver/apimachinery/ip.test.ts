@@ -1,10 +1,9 @@
 // Tests that IP and CIDR validation rejects notations that parsers interpret differently.
-import { expect, it } from '@jest/globals';
 import {
   validateCanonicalIp,
   validateCidr,
   validateInterfaceAddress,
-} from '../../../apiserver/apimachinery/ip.js';
+} from '../../../apiserver/apimachinery/ip.ts';
 
 const canonical = (text: string): string => `must be in canonical form ("${text}")`;
 const zeros = 'must not have leading 0s in IP or prefix length';

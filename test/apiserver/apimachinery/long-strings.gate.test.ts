@@ -1,17 +1,16 @@
 // Tests that client-controlled strings are parsed in linear time. With a backtracking regular
 // expression, each of these inputs would take minutes or far longer.
-import { describe, expect, it } from '@jest/globals';
-import { validateIp } from '../../../apiserver/apimachinery/ip.js';
-import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
-import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
-import { pemBlocks } from '../../../apiserver/apimachinery/pem.js';
-import { parseFieldSelector } from '../../../apiserver/apimachinery/selectors/field-selector.js';
-import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
-import { validateIssuedCertificate } from '../../../apiserver/kinds/validation/certificate-data.js';
-import { envVarDownwardRefs } from '../../../apiserver/kinds/core/pod/downward-api.js';
-import { iscsiSource } from '../../../apiserver/kinds/core/pod/volume-sources.js';
-import { ValidationContext } from '../../../apiserver/kinds/validation/validation-context.js';
-import { JsonStreamSplitter } from '../../../store/etcd-server/http/json-stream-splitter.js';
+import { validateIp } from '../../../apiserver/apimachinery/ip.ts';
+import { parseGoDuration } from '../../../apiserver/apimachinery/duration.ts';
+import { parseJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { pemBlocks } from '../../../apiserver/apimachinery/pem.ts';
+import { parseFieldSelector } from '../../../apiserver/apimachinery/selectors/field-selector.ts';
+import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { validateIssuedCertificate } from '../../../apiserver/kinds/validation/certificate-data.ts';
+import { envVarDownwardRefs } from '../../../apiserver/kinds/core/pod/downward-api.ts';
+import { iscsiSource } from '../../../apiserver/kinds/core/pod/volume-sources.ts';
+import { ValidationContext } from '../../../apiserver/kinds/validation/validation-context.ts';
+import { JsonStreamSplitter } from '../../../store/etcd-server/http/json-stream-splitter.ts';
 
 const longest = 1_000_000;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -1,12 +1,11 @@
 import { getHeapStatistics } from 'node:v8';
-import { expect, it } from '@jest/globals';
 import {
   parseAllDocuments,
   parseDocument,
-} from '../../../apiserver/apimachinery/document-stream.js';
-import { ManifestBudget } from '../../../apiserver/apimachinery/manifest-budget.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { readManifestSet } from '../../../client/manifests/manifests.js';
+} from '../../../apiserver/apimachinery/document-stream.ts';
+import { ManifestBudget } from '../../../apiserver/apimachinery/manifest-budget.ts';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { readManifestSet } from '../../../client/manifests/manifests.ts';
 
 const withHeap = () => new ManifestBudget(() => 40 << 20);
 const refusal = 'the manifests are too large for the heap limit of 40 MiB';

@@ -1,6 +1,5 @@
 // Unless a title says otherwise, each verdict is that of kubectl 1.34.3.
-import { describe, expect, it } from '@jest/globals';
-import { readDocuments, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { readDocuments, readManifests } from '../../../apiserver/apimachinery/manifest-reader.ts';
 
 const bom = '\ufeff';
 const yaml = (name: string): string =>

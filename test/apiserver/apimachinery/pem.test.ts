@@ -1,6 +1,5 @@
 // Tests that PEM blocks are found as Go's encoding/pem finds them.
-import { expect, it } from '@jest/globals';
-import { pemBlocks } from '../../../apiserver/apimachinery/pem.js';
+import { pemBlocks } from '../../../apiserver/apimachinery/pem.ts';
 
 const block = (content: string, label = 'A'): string =>
   `-----BEGIN ${label}-----\n${content}\n-----END ${label}-----\n`;

@@ -1,5 +1,4 @@
 // Tests resource quantities: exact arithmetic, and Go-compatible formatting and errors.
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import {
   addQuantities,
@@ -11,7 +10,7 @@ import {
   quantityMilliValue,
   quantityValue,
   subtractQuantities,
-} from '../../../apiserver/apimachinery/quantity.js';
+} from '../../../apiserver/apimachinery/quantity.ts';
 
 const q = (text: string) => parseQuantity(text)!;
 

@@ -1,13 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { parseTokenFile } from '../../../apiserver/auth/authentication/bearer-token.js';
-import { readPluginConfigurations } from '../../../cluster/server/admission/config-file.js';
-import { readFiles } from '../../../cluster/server/file-watcher.js';
-import { readFlagFile } from '../../../cluster/server/flag-files.js';
-import { readTracingConfig } from '../../../cluster/tracing/tracing-config.js';
-import { decodeBody } from '../../../apiserver/schema/decode.js';
+import { parseTokenFile } from '../../../apiserver/auth/authentication/bearer-token.ts';
+import { readPluginConfigurations } from '../../../cluster/server/admission/config-file.ts';
+import { readFiles } from '../../../cluster/server/file-watcher.ts';
+import { readFlagFile } from '../../../cluster/server/flag-files.ts';
+import { readTracingConfig } from '../../../cluster/tracing/tracing-config.ts';
+import { decodeBody } from '../../../apiserver/schema/decode.ts';
 
 const tempDir = mkdtempSync(join(tmpdir(), 'frontdesk-'));
 afterAll(() => {

@@ -1,12 +1,11 @@
 // Tests RFC 3339 parsing and formatting, and Go-compatible error messages.
-import { describe, expect, it } from '@jest/globals';
 import {
   formatMicroTime,
   formatTime,
   isRfc3339,
   parseTime,
   timeError,
-} from '../../../apiserver/apimachinery/time.js';
+} from '../../../apiserver/apimachinery/time.ts';
 
 describe('times', () => {
   it('prints seconds and microseconds in UTC', () => {

@@ -1,6 +1,5 @@
 // Tests the fairness key under which a user's requests are queued.
-import { expect, it } from '@jest/globals';
-import { fairnessKey } from '../../../apiserver/apimachinery/user-info.js';
+import { fairnessKey } from '../../../apiserver/apimachinery/user-info.ts';
 
 it.each([
   ['anna', 'anna'],

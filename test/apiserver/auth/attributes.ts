@@ -1,4 +1,4 @@
-import { createLazySelectors } from '../../../apiserver/auth/authorization/request-selectors.js';
+import { createLazySelectors } from '../../../apiserver/auth/authorization/request-selectors.ts';
 
 export const userOf = (name, groups = ['system:authenticated'], more = {}) => ({
   name,

@@ -7,10 +7,9 @@ import { writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/servers/running-server.js';
-import { Random } from '../../store-simulation/random.js';
-import { randomRequest, type RandomRequest } from './random-requests.js';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { Random } from '../../store-simulation/random.ts';
+import { randomRequest, type RandomRequest } from './random-requests.ts';
 
 const count = Number(process.env['REQUESTS'] ?? 5_000);
 const seed = Number(process.env['SEED'] ?? 1);

@@ -1,5 +1,5 @@
-import { builtInRegistry } from '../admission/plugins/admit.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { builtInRegistry } from '../admission/plugins/admit.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 /** Returns watch caches for an authorizer, and `set`, which changes or deletes an object in them. */
 export function createInformerDeps() {

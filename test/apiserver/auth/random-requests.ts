@@ -1,6 +1,6 @@
 // Generates seeded random requests for authorization fuzzing: served paths, usually mutated, with
 // random methods, queries, headers and bodies.
-import type { Random } from '../../store-simulation/random.js';
+import type { Random } from '../../store-simulation/random.ts';
 
 export interface RandomRequest {
   readonly method: string;

@@ -1,21 +1,20 @@
 // Tests webhook authorization, AuthorizationConfiguration and ABAC.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LogLine } from '../../../cluster/index.js';
-import { start } from '../../support/servers/cluster-in-process.js';
-import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
-import { certificateRequest } from '../../support/certificates/certificate-request.js';
+import type { LogLine } from '../../../cluster/index.ts';
+import { start } from '../../support/servers/cluster-in-process.ts';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
+import { certificateRequest } from '../../support/certificates/certificate-request.ts';
 import {
   startAccessWebhook,
   type AccessWebhook,
   type AccessReviewSpec,
-} from '../../support/mock-servers/access-webhook.js';
+} from '../../support/mock-servers/access-webhook.ts';
 
 const maps = { apiVersion: 'v1', kind: 'ConfigMap' };
 let dir = '';

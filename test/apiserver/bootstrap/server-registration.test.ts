@@ -1,11 +1,10 @@
 // test/e2e/kubernetes-service.gate.test.ts covers leases that expire, with real processes.
-import { expect, it, jest } from '@jest/globals';
-import { ServerRegistration } from '../../../apiserver/bootstrap/server-registration.js';
-import { put } from '../../contracts/operations.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
+import { ServerRegistration } from '../../../apiserver/bootstrap/server-registration.ts';
+import { put } from '../../contracts/operations.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
 
 function createCluster() {
   const store = openInMemoryStore();

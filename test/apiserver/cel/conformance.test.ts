@@ -3,24 +3,23 @@
 import { tests as checking } from '@bufbuild/cel-spec/testdata/checking.js';
 import { tests as conformance } from '@bufbuild/cel-spec/testdata/conformance.js';
 import { tests as parsing } from '@bufbuild/cel-spec/testdata/parsing.js';
-import { describe, expect, it } from '@jest/globals';
-import type { CheckedAst } from '../../../apiserver/cel/checker/checker-context.js';
-import { typeCheck } from '../../../apiserver/cel/checker/checker.js';
+import type { CheckedAst } from '../../../apiserver/cel/checker/checker-context.ts';
+import { typeCheck } from '../../../apiserver/cel/checker/checker.ts';
 import {
   mergeLibraries,
   type Environment,
   type Library,
-} from '../../../apiserver/cel/checker/declarations.js';
-import { formatCelType, type Type } from '../../../apiserver/cel/checker/types.js';
-import * as libraries from '../../../apiserver/cel/library/index.js';
-import { celEquals } from '../../../apiserver/cel/interpreter/equality.js';
-import { CelError } from '../../../apiserver/cel/interpreter/values.js';
-import { Paused } from '../../../apiserver/cel/interpreter/frame.js';
-import { Program } from '../../../apiserver/cel/interpreter/program.js';
-import { ResumableEvaluation } from '../../../apiserver/cel/interpreter/resumable.js';
-import { parse } from '../../../apiserver/cel/parser/parser.js';
-import { Source } from '../../../apiserver/cel/parser/source.js';
-import { UnsupportedCaseError, namedType, parseSpecType, valueOf } from './spec-values.js';
+} from '../../../apiserver/cel/checker/declarations.ts';
+import { formatCelType, type Type } from '../../../apiserver/cel/checker/types.ts';
+import * as libraries from '../../../apiserver/cel/library/index.ts';
+import { celEquals } from '../../../apiserver/cel/interpreter/equality.ts';
+import { CelError } from '../../../apiserver/cel/interpreter/values.ts';
+import { Paused } from '../../../apiserver/cel/interpreter/frame.ts';
+import { Program } from '../../../apiserver/cel/interpreter/program.ts';
+import { ResumableEvaluation } from '../../../apiserver/cel/interpreter/resumable.ts';
+import { parse } from '../../../apiserver/cel/parser/parser.ts';
+import { Source } from '../../../apiserver/cel/parser/source.ts';
+import { UnsupportedCaseError, namedType, parseSpecType, valueOf } from './spec-values.ts';
 
 type SpecJson = Readonly<Record<string, unknown>>;
 

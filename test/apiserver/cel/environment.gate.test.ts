@@ -1,19 +1,18 @@
 // Tests the Kubernetes CEL environment: library functions, cost limits and cost estimates.
-import { describe, expect, it } from '@jest/globals';
 import assert from 'node:assert/strict';
 import {
   compile,
   CompileError,
   evaluate,
   type CompiledExpression,
-} from '../../../apiserver/cel/environment.js';
-import { types } from '../../../apiserver/cel/checker/types.js';
-import { CelError } from '../../../apiserver/cel/interpreter/values.js';
-import { isSchemaObject, schemaToCelType } from '../../../apiserver/cel/schema/schema-type.js';
-import { ArrayList } from '../../../apiserver/cel/interpreter/collections.js';
-import { jsonToCel } from '../../../apiserver/cel/schema/json-to-cel.js';
-import { celToJson } from '../../../apiserver/cel/schema/cel-to-json.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+} from '../../../apiserver/cel/environment.ts';
+import { types } from '../../../apiserver/cel/checker/types.ts';
+import { CelError } from '../../../apiserver/cel/interpreter/values.ts';
+import { isSchemaObject, schemaToCelType } from '../../../apiserver/cel/schema/schema-type.ts';
+import { ArrayList } from '../../../apiserver/cel/interpreter/collections.ts';
+import { jsonToCel } from '../../../apiserver/cel/schema/json-to-cel.ts';
+import { celToJson } from '../../../apiserver/cel/schema/cel-to-json.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
 
 const finish = (
   program: CompiledExpression,

@@ -1,9 +1,8 @@
 // Checks static cost estimates against those of kube-apiserver 1.36, in cel-go cost units.
-import { expect, it } from '@jest/globals';
-import { compile } from '../../../apiserver/cel/environment.js';
-import { types } from '../../../apiserver/cel/checker/types.js';
-import { schemaToCelType } from '../../../apiserver/cel/schema/schema-type.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+import { compile } from '../../../apiserver/cel/environment.ts';
+import { types } from '../../../apiserver/cel/checker/types.ts';
+import { schemaToCelType } from '../../../apiserver/cel/schema/schema-type.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
 
 const text = (maxLength: number): SchemaNode => ({ type: 'string', maxLength });
 const list = (maxItems: number, items: SchemaNode): SchemaNode => ({

@@ -1,7 +1,6 @@
 // Tests chains of `||` and `&&`, which can be as long as the expression size limit allows.
-import { expect, it } from '@jest/globals';
-import { types } from '../../../apiserver/cel/checker/types.js';
-import { compile, evaluate } from '../../../apiserver/cel/environment.js';
+import { types } from '../../../apiserver/cel/checker/types.ts';
+import { compile, evaluate } from '../../../apiserver/cel/environment.ts';
 
 function resultOf(text: string): unknown {
   const steps = evaluate(

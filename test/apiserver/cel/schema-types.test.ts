@@ -1,9 +1,8 @@
 // Tests the mapping from OpenAPI schemas to CEL types, including the sizes used to estimate costs.
-import { describe, expect, it } from '@jest/globals';
-import { formatCelType, types, type Type } from '../../../apiserver/cel/checker/types.js';
-import { compile } from '../../../apiserver/cel/environment.js';
-import { schemaToCelType } from '../../../apiserver/cel/schema/schema-type.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+import { formatCelType, types, type Type } from '../../../apiserver/cel/checker/types.ts';
+import { compile } from '../../../apiserver/cel/environment.ts';
+import { schemaToCelType } from '../../../apiserver/cel/schema/schema-type.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
 
 const text: SchemaNode = { type: 'string' };
 const listOf = (items: SchemaNode, more: SchemaNode = {}): SchemaNode => ({

@@ -6,19 +6,19 @@ import {
   types,
   typeOf,
   type Type,
-} from '../../../apiserver/cel/checker/types.js';
+} from '../../../apiserver/cel/checker/types.ts';
 import {
   EntryMap,
   ArrayList,
   canonicalMapKey,
-} from '../../../apiserver/cel/interpreter/collections.js';
+} from '../../../apiserver/cel/interpreter/collections.ts';
 import {
   CelError,
   TypeValue,
   Uint,
   type CelValue,
-} from '../../../apiserver/cel/interpreter/values.js';
-import { parseDuration, parseTimestamp } from '../../../apiserver/cel/interpreter/time-parsing.js';
+} from '../../../apiserver/cel/interpreter/values.ts';
+import { parseDuration, parseTimestamp } from '../../../apiserver/cel/interpreter/time-parsing.ts';
 
 /** Thrown for a case that needs a feature that Kubernetes does not enable. */
 export class UnsupportedCaseError extends Error {}

@@ -1,7 +1,6 @@
 // Checks inferred types and type errors against Kubernetes 1.36.
-import { describe, expect, it } from '@jest/globals';
-import { listOf, mapOf, types } from '../../../apiserver/cel/checker/types.js';
-import { compile, CompileError } from '../../../apiserver/cel/environment.js';
+import { listOf, mapOf, types } from '../../../apiserver/cel/checker/types.ts';
+import { compile, CompileError } from '../../../apiserver/cel/environment.ts';
 
 const variables = {
   self: types.dyn,

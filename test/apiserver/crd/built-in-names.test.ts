@@ -1,5 +1,4 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { testCluster } from '../../../cluster/testing/index.js';
+import { testCluster } from '../../../cluster/testing/index.ts';
 
 // A CRD that reuses the names of a built-in resource or of another CRD must not affect it.
 describe('built in names', () => {

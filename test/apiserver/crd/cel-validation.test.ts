@@ -1,12 +1,11 @@
 // Tests x-kubernetes-validations: evaluation with kube-apiserver's error messages, and validation
 // of the rules in a CRD.
-import { describe, expect, it } from '@jest/globals';
-import type { Incremental } from '../../../apiserver/apimachinery/incremental.js';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { validateSchemaRules } from '../../../apiserver/crd/cel-validation/validate-crd-rules.js';
-import { validateCelRules } from '../../../apiserver/crd/cel-validation/validate-object.js';
-import { startCluster } from '../../../cluster/index.js';
+import type { Incremental } from '../../../apiserver/apimachinery/incremental.ts';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { validateSchemaRules } from '../../../apiserver/crd/cel-validation/validate-crd-rules.ts';
+import { validateCelRules } from '../../../apiserver/crd/cel-validation/validate-object.ts';
+import { startCluster } from '../../../cluster/index.ts';
 
 interface Rule {
   readonly rule: string;

@@ -1,19 +1,18 @@
 // Tests a custom resource with two versions and a conversion webhook.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { holdTimeouts } from '../../support/clocks/hold-timeouts.js';
+import { holdTimeouts } from '../../support/clocks/hold-timeouts.ts';
 import {
   startCluster,
   type Cluster,
   type KubeObject,
   type WatchEvent,
-} from '../../../cluster/index.js';
+} from '../../../cluster/index.ts';
 import {
   converted,
   host,
   hostCrd,
   startConverter,
-} from '../../support/mock-servers/converted-hosts.js';
-import type { WebhookServer } from '../../support/mock-servers/webhook-server.js';
+} from '../../support/mock-servers/converted-hosts.ts';
+import type { WebhookServer } from '../../support/mock-servers/webhook-server.ts';
 
 let hook: WebhookServer;
 let cluster: Cluster;

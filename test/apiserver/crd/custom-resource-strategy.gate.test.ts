@@ -1,8 +1,7 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { maxJsonDepth } from '../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { TestRequest } from '../../support/servers/rest-fixture.js';
-import { crd, CrdFixture, specOf } from '../../controllers/crd-fixture.js';
+import { maxJsonDepth } from '../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { TestRequest } from '../../support/servers/rest-fixture.ts';
+import { crd, CrdFixture, specOf } from '../../controllers/crd-fixture.ts';
 
 // Tests custom resources from creation to deletion at the REST layer, without HTTP.
 describe('a custom resource', () => {

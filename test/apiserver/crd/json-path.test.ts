@@ -1,7 +1,6 @@
 // Tests the JSONPath dialect of CRD printer columns.
-import { describe, expect, it } from '@jest/globals';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { JsonPathError, parseJsonPath, JsonPathBudget } from '../../../apiserver/crd/json-path.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { JsonPathError, parseJsonPath, JsonPathBudget } from '../../../apiserver/crd/json-path.ts';
 
 const object = {
   metadata: { name: 'a', annotations: { 'x.y/z': 'dotted' } },

@@ -1,10 +1,9 @@
 // Tests additionalPrinterColumns and selectableFields.
-import { describe, expect, it } from '@jest/globals';
-import { cellValueAt } from '../../../apiserver/kinds/columns/duration.js';
+import { cellValueAt } from '../../../apiserver/kinds/columns/duration.ts';
 import {
   buildPrinterColumns,
   selectableFieldGetter,
-} from '../../../apiserver/crd/printer-columns.js';
+} from '../../../apiserver/crd/printer-columns.ts';
 
 const now = Date.UTC(2026, 0, 1, 1);
 const object = {

@@ -1,8 +1,7 @@
 // Tests the scale subresource of custom resources, whose field paths are set by the CRD.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { TestRequest } from '../../support/servers/rest-fixture.js';
-import { CrdFixture, crd, specOf } from '../../controllers/crd-fixture.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { TestRequest } from '../../support/servers/rest-fixture.ts';
+import { CrdFixture, crd, specOf } from '../../controllers/crd-fixture.ts';
 
 const scale = {
   specReplicasPath: '.spec.count',

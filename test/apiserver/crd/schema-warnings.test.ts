@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { schemaWarnings } from '../../../apiserver/crd/schema-warnings.js';
-import { defaultRelease } from '../../../apiserver/releases/release.js';
+import { schemaWarnings } from '../../../apiserver/crd/schema-warnings.ts';
+import { defaultRelease } from '../../../apiserver/releases/release.ts';
 
 const version = (description, ...paths) => ({
   schema: { openAPIV3Schema: { type: 'object', description } },

@@ -1,12 +1,11 @@
 // Tests multi-version CRDs: one stored object is pruned and defaulted for each version on read.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
-import { range } from '../../contracts/operations.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import type { TestRequest } from '../../support/servers/rest-fixture.js';
-import { crd, CrdFixture, specOf, type CrdVersionOptions } from '../../controllers/crd-fixture.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { serveCrds } from '../../../apiserver/crd/crd-serving.ts';
+import { range } from '../../contracts/operations.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import type { TestRequest } from '../../support/servers/rest-fixture.ts';
+import { crd, CrdFixture, specOf, type CrdVersionOptions } from '../../controllers/crd-fixture.ts';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

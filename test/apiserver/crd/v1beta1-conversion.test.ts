@@ -1,7 +1,6 @@
 // Tests CRDs that an older server stored and that would now fail validation.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { conditionOf, CrdFixture, crd, isTrue } from '../../controllers/crd-fixture.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { conditionOf, CrdFixture, crd, isTrue } from '../../controllers/crd-fixture.ts';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

@@ -1,6 +1,5 @@
 // Tests that EncryptionConfiguration errors match those of kube-apiserver.
-import { expect, it } from '@jest/globals';
-import { readEncryptionConfig } from '../../../apiserver/encryption/encryption-config.js';
+import { readEncryptionConfig } from '../../../apiserver/encryption/encryption-config.ts';
 
 const secretOf = (length: number): string => Buffer.alloc(length, 'k').toString('base64');
 const gcm = (key: string): string => `{aesgcm: {keys: [${key}]}}`;

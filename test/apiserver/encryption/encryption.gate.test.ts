@@ -1,16 +1,15 @@
 // Tests encryption at rest: stored values, reads, and key rotation while the server runs.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startServer } from '../../../cluster/server/server.js';
-import { EncryptingStore, readEncryptionConfig } from '../../../apiserver/encryption/index.js';
-import { parseFlags } from '../../../cluster/flags/config.js';
-import { txnOf } from '../../contracts/operations.js';
-import { runEtcd } from '../../store/etcd-server/running-etcd.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { startServer } from '../../../cluster/server/server.ts';
+import { EncryptingStore, readEncryptionConfig } from '../../../apiserver/encryption/index.ts';
+import { parseFlags } from '../../../cluster/flags/config.ts';
+import { txnOf } from '../../contracts/operations.ts';
+import { runEtcd } from '../../store/etcd-server/running-etcd.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 const secretOf = (letter: string): string => Buffer.alloc(32, letter).toString('base64');
 const key = (name: string): string => `{name: ${name}, secret: ${secretOf(name)}}`;

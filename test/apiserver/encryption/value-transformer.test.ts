@@ -1,12 +1,11 @@
 // Tests decryption of values written by a real kube-apiserver, and the errors for values that
 // cannot be decrypted.
-import { describe, expect, it } from '@jest/globals';
-import { readEncryptionConfig } from '../../../apiserver/encryption/encryption-config.js';
-import { decryptValue, encryptValue } from '../../../apiserver/encryption/value-transformer.js';
-import { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
-import { Codec } from '../../../apiserver/storage/codec.js';
-import { isStaleEncryption, unreadable } from '../../../apiserver/storage/decryption-state.js';
-import { Memory } from '../../../runtime/memory/memory.js';
+import { readEncryptionConfig } from '../../../apiserver/encryption/encryption-config.ts';
+import { decryptValue, encryptValue } from '../../../apiserver/encryption/value-transformer.ts';
+import { StoredEntry } from '../../../apiserver/storage/cache/entry.ts';
+import { Codec } from '../../../apiserver/storage/codec.ts';
+import { isStaleEncryption, unreadable } from '../../../apiserver/storage/decryption-state.ts';
+import { Memory } from '../../../runtime/memory/memory.ts';
 
 const secret = 'a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

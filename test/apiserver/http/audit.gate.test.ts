@@ -2,12 +2,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { parseAuditPolicy } from '../../../apiserver/http/audit/policy.js';
-import { parseRequestInfo } from '../../../apiserver/http/filters/request-info.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
-import { until } from '../../support/until.js';
-import { startWebhook } from '../../support/mock-servers/webhook-server.js';
+import { parseAuditPolicy } from '../../../apiserver/http/audit/policy.ts';
+import { parseRequestInfo } from '../../../apiserver/http/filters/request-info.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
+import { until } from '../../support/until.ts';
+import { startWebhook } from '../../support/mock-servers/webhook-server.ts';
 
 type Event = Readonly<Record<string, unknown>>;
 

@@ -1,13 +1,12 @@
 // Tests that malformed and invalid create bodies get kube-apiserver's status, reason and message,
 // and that the server keeps serving.
-import { describe, expect, it } from '@jest/globals';
 import {
   configMap,
   configMaps,
   servedConfigMaps,
   type Case,
-} from '../../support/servers/config-map-server.js';
-import { expectFailure } from '../../support/clients/failure.js';
+} from '../../support/servers/config-map-server.ts';
+import { expectFailure } from '../../support/clients/failure.ts';
 
 const served = servedConfigMaps();
 

@@ -1,11 +1,10 @@
 // Tests that invalid patches and deletes store nothing and get kube-apiserver's status, reason and
 // message. Errors that kube-apiserver leaves unclassified (a bare 500) are a 400 here.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient } from '../../support/clients/api-client.js';
-import { expectFailure, type Failure } from '../../support/clients/failure.js';
-import { ownMapsOnly } from '../../support/servers/flags.js';
-import { pod as podManifest } from '../../support/objects/objects.js';
-import { TestServer } from '../../support/servers/running-server.js';
+import type { ApiClient } from '../../support/clients/api-client.ts';
+import { expectFailure, type Failure } from '../../support/clients/failure.ts';
+import { ownMapsOnly } from '../../support/servers/flags.ts';
+import { pod as podManifest } from '../../support/objects/objects.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
 
 let server: TestServer;
 let api: ApiClient;

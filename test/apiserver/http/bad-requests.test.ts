@@ -1,13 +1,12 @@
 // Tests that invalid paths, methods and query parameters get kube-apiserver's status, reason and
 // message.
-import { describe, expect, it } from '@jest/globals';
 import {
   configMap,
   configMaps,
   servedConfigMaps,
   type Case,
-} from '../../support/servers/config-map-server.js';
-import { expectFailure, type Failure } from '../../support/clients/failure.js';
+} from '../../support/servers/config-map-server.ts';
+import { expectFailure, type Failure } from '../../support/clients/failure.ts';
 
 const served = servedConfigMaps();
 

@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { load } from 'js-yaml';
-import { indentJson } from '../../../apiserver/http/response/json-body.js';
-import { listBody, getListLayout } from '../../../apiserver/http/response/list-body.js';
-import { partialMetadata } from '../../../apiserver/http/response/partial-metadata.js';
-import { warningHeader } from '../../../apiserver/http/response/util.js';
-import { jsonWatchFrame, sharedFrame } from '../../../apiserver/http/response/watch-frames.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/objects/kinds.js';
+import { indentJson } from '../../../apiserver/http/response/json-body.ts';
+import { listBody, getListLayout } from '../../../apiserver/http/response/list-body.ts';
+import { partialMetadata } from '../../../apiserver/http/response/partial-metadata.ts';
+import { warningHeader } from '../../../apiserver/http/response/util.ts';
+import { jsonWatchFrame, sharedFrame } from '../../../apiserver/http/response/watch-frames.ts';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.ts';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import { kinds } from '../../support/objects/kinds.ts';
 
 const bytes = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const textOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString();

@@ -1,10 +1,9 @@
 // Checks on one HTTP/2 connection that a write's watch event arrives before its response.
 import { once } from 'node:events';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { Http2Client } from '../../support/clients/http2-client.js';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { Http2Client } from '../../support/clients/http2-client.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 let server: TestServer;
 beforeAll(async () => {

@@ -2,10 +2,9 @@
 // data on two connections, so the test records the server's writes to its sockets.
 import { once } from 'node:events';
 import { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { Http2Client } from '../../support/clients/http2-client.js';
-import { configmap, configmaps, TestServer } from '../../support/servers/running-server.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { Http2Client } from '../../support/clients/http2-client.ts';
+import { configmap, configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 let server: TestServer;
 let http2: Http2Client;

@@ -1,8 +1,7 @@
 // A default that is added to a CRD later can be much larger than the stored objects.
 import { isDeepStrictEqual } from 'node:util';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/servers/running-server.js';
-import { until } from '../../support/until.js';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { until } from '../../support/until.ts';
 
 const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const desks = '/apis/example.com/v1/namespaces/default/desks';

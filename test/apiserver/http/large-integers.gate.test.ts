@@ -1,8 +1,7 @@
 // An integer above 2^53 is a bigint, which JSON.stringify rejects.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { crd } from '../../support/objects/objects.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { crd } from '../../support/objects/objects.ts';
 
 const large = 2n ** 63n - 1n;
 

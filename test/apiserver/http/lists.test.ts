@@ -1,12 +1,11 @@
 // Tests lists over HTTP: consistent pagination during writes, remainingItemCount, past
 // resourceVersions and compaction.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiResponse, ApiClient, Json } from '../../support/clients/api-client.js';
-import { compact } from '../../support/servers/compact.js';
-import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
-import { expectFailure } from '../../support/clients/failure.js';
-import { ownMapsOnly } from '../../support/servers/flags.js';
-import { TestServer } from '../../support/servers/running-server.js';
+import type { ApiResponse, ApiClient, Json } from '../../support/clients/api-client.ts';
+import { compact } from '../../support/servers/compact.ts';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.ts';
+import { expectFailure } from '../../support/clients/failure.ts';
+import { ownMapsOnly } from '../../support/servers/flags.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
 
 const templates = '/api/v1/namespaces/default/podtemplates';
 const total = 40;

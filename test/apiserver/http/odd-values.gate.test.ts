@@ -1,9 +1,8 @@
 // Tests that large integers, JavaScript property names and unusual strings round-trip through every
 // read and write path.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient } from '../../support/clients/api-client.js';
-import { ownMapsOnly } from '../../support/servers/flags.js';
-import { TestServer } from '../../support/servers/running-server.js';
+import type { ApiClient } from '../../support/clients/api-client.ts';
+import { ownMapsOnly } from '../../support/servers/flags.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
 
 let server: TestServer;
 let api: ApiClient;

@@ -1,15 +1,15 @@
 // Builds OpenAPI documents for the built-in resources and a custom Widget kind.
-import type { DocumentReply } from '../../../apiserver/http/response/cached-document.js';
-import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
-import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import { Descriptions } from '../../../apiserver/schema/field-descriptions.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { loadBuiltInTypes, type TypeRegistry } from '../../../apiserver/schema/type-registry.js';
-import { kinds } from '../../support/objects/kinds.js';
-import { defaultRelease } from '../../../apiserver/releases/release.js';
+import type { DocumentReply } from '../../../apiserver/http/response/cached-document.ts';
+import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.ts';
+import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import { Descriptions } from '../../../apiserver/schema/field-descriptions.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { loadBuiltInTypes, type TypeRegistry } from '../../../apiserver/schema/type-registry.ts';
+import { kinds } from '../../support/objects/kinds.ts';
+import { defaultRelease } from '../../../apiserver/releases/release.ts';
 
 export type Tree = { [name: string]: Tree } & Tree[] & string;
 

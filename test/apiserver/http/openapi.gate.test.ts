@@ -1,9 +1,8 @@
 // Tests the OpenAPI v3 documents, and both versions with large CRDs.
-import { beforeAll, describe, expect, it } from '@jest/globals';
-import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
-import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
-import { Descriptions } from '../../../apiserver/schema/field-descriptions.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.ts';
+import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.ts';
+import { Descriptions } from '../../../apiserver/schema/field-descriptions.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
 import {
   builtInRegistry,
   read,
@@ -13,8 +12,8 @@ import {
   v2,
   v3,
   withWidget,
-} from './openapi-documents.js';
-import { defaultRelease } from '../../../apiserver/releases/release.js';
+} from './openapi-documents.ts';
+import { defaultRelease } from '../../../apiserver/releases/release.ts';
 
 describe('OpenAPI v3', () => {
   let core: Tree;

@@ -1,8 +1,7 @@
 // Tests non-resource endpoints and unknown paths.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { crd } from '../../controllers/crd-fixture.js';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { crd } from '../../controllers/crd-fixture.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 let server: TestServer;
 

@@ -5,9 +5,8 @@ import { connect as connectHttp2 } from 'node:http2';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 // Tests requests for a custom resource whose CRD is deleted while the body is being uploaded.
 describe('a CRD that is deleted during an upload', () => {

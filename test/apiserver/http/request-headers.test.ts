@@ -2,11 +2,10 @@ import { once } from 'node:events';
 import http from 'node:http';
 import http2 from 'node:http2';
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
-import { unreadBodyBytes } from '../../../apiserver/http/request-headers.js';
-import { Http2Request } from '../../../apiserver/http/transport/http2-adapter.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
+import { unreadBodyBytes } from '../../../apiserver/http/request-headers.ts';
+import { Http2Request } from '../../../apiserver/http/transport/http2-adapter.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
 
 async function listen(server) {
   await once(server.listen(0, '127.0.0.1'), 'listening');

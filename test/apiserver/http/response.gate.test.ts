@@ -2,10 +2,9 @@
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 let server: TestServer;
 

@@ -4,9 +4,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 let server: TestServer;
 let dir: string;

@@ -4,11 +4,10 @@ import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { TraceMark } from '../../../store/index.js';
-import { selectRequestMarks } from '../../support/servers/request-marks.js';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import type { TraceMark } from '../../../store/index.ts';
+import { selectRequestMarks } from '../../support/servers/request-marks.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 describe('trace', () => {
   let server: TestServer;

@@ -1,12 +1,11 @@
 // Tests watches over HTTP: their starting points, events and termination.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { ApiClient, Json } from '../../support/clients/api-client.js';
-import { compact } from '../../support/servers/compact.js';
-import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
-import { expectFailure } from '../../support/clients/failure.js';
-import { ownMapsOnly } from '../../support/servers/flags.js';
-import { TestServer } from '../../support/servers/running-server.js';
-import type { ReceivedEvent, WatchStream } from '../../support/clients/watch-stream.js';
+import type { ApiClient, Json } from '../../support/clients/api-client.ts';
+import { compact } from '../../support/servers/compact.ts';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.ts';
+import { expectFailure } from '../../support/clients/failure.ts';
+import { ownMapsOnly } from '../../support/servers/flags.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
+import type { ReceivedEvent, WatchStream } from '../../support/clients/watch-stream.ts';
 
 /** The time of a bookmark is rounded down to a whole second. */
 const minBookmarkDelayMs = 58_900;

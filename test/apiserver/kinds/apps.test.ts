@@ -1,7 +1,6 @@
 // Tests defaults, validation and updates of Deployments and other workloads, except Jobs.
-import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   type Change,
   created,
@@ -13,7 +12,7 @@ import {
   strategyOf,
   template,
   updateErrors,
-} from './support.js';
+} from './support.ts';
 
 const podSpecDefaults = {
   containers: [

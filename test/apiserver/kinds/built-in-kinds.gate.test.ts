@@ -1,18 +1,17 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { maxWarnings } from '../../../apiserver/kinds/core/pod/port-warnings.js';
-import { schedulingWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
-import { defaultRelease } from '../../../apiserver/releases/release.js';
-import { certificateRequest } from '../../support/certificates/certificate-request.js';
-import { kinds } from '../../support/objects/kinds.js';
-import { clusterCases } from './cluster-rules.js';
-import { namespacedCases } from './namespaced-rules.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { maxWarnings } from '../../../apiserver/kinds/core/pod/port-warnings.ts';
+import { schedulingWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.ts';
+import { defaultRelease } from '../../../apiserver/releases/release.ts';
+import { certificateRequest } from '../../support/certificates/certificate-request.ts';
+import { kinds } from '../../support/objects/kinds.ts';
+import { clusterCases } from './cluster-rules.ts';
+import { namespacedCases } from './namespaced-rules.ts';
 import {
   contextOf,
   created,
@@ -23,7 +22,7 @@ import {
   set,
   strategyOf,
   updateErrors,
-} from './support.js';
+} from './support.ts';
 
 const cases = [...namespacedCases, ...clusterCases];
 describe.each(cases.map((entry) => [entry.strategy, entry] as const))('%s', (name, entry) => {

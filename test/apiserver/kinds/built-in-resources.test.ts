@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { qualifiedName } from '../../../apiserver/apimachinery/api-error.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { column } from '../../../apiserver/kinds/columns/cells.js';
-import type { Kind } from '../../../apiserver/kinds/kind.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/objects/kinds.js';
+import { qualifiedName } from '../../../apiserver/apimachinery/api-error.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { column } from '../../../apiserver/kinds/columns/cells.ts';
+import type { Kind } from '../../../apiserver/kinds/kind.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import { kinds } from '../../support/objects/kinds.ts';
 
 const resources = builtInResources(kinds);
 const findResource = (name: string, version = 'v1'): Resource => {

@@ -1,6 +1,5 @@
-import { expect } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { type StrategyCase, objectOf } from './support.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { type StrategyCase, objectOf } from './support.ts';
 
 const policy = 'spec.devices[0].capacity[m].requestPolicy';
 /** Builds a device capacity that multiple allocations share. */

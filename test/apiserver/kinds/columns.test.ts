@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { cellValueAt } from '../../../apiserver/kinds/columns/duration.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { qualifiedName } from '../../../apiserver/apimachinery/api-error.js';
-import { kinds } from '../../support/objects/kinds.js';
+import { cellValueAt } from '../../../apiserver/kinds/columns/duration.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { qualifiedName } from '../../../apiserver/apimachinery/api-error.ts';
+import { kinds } from '../../support/objects/kinds.ts';
 
 const resources = builtInResources(kinds);
 const nowMs = Date.parse('2026-01-01T01:00:00Z');

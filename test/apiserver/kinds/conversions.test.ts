@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { eventFromStored, eventToStored } from '../../../apiserver/kinds/core/event/conversion.js';
-import { hpaToStored, hpaToV1 } from '../../../apiserver/kinds/autoscaling/v1-conversion.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { eventFromStored, eventToStored } from '../../../apiserver/kinds/core/event/conversion.ts';
+import { hpaToStored, hpaToV1 } from '../../../apiserver/kinds/autoscaling/v1-conversion.ts';
 
 const makeHpa = (spec: JsonObject, status?: JsonObject): KubeObject => ({
   apiVersion: 'autoscaling/v2',

@@ -1,6 +1,5 @@
 // Tests defaults and validation of Namespaces, Nodes, volumes, limits, Events and Endpoints.
-import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   created,
   createErrors,
@@ -11,7 +10,7 @@ import {
   strategyOf,
   updateErrors,
   type Change,
-} from './support.js';
+} from './support.ts';
 
 describe('a Namespace', () => {
   const namespaces = strategyOf('namespaces');

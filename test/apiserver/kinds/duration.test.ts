@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { humanDuration, formatAge } from '../../../apiserver/kinds/columns/duration.js';
+import { humanDuration, formatAge } from '../../../apiserver/kinds/columns/duration.ts';
 
 const second = 1000;
 const minute = 60 * second;

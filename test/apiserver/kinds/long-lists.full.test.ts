@@ -1,17 +1,16 @@
 // The longest lists that fit in a request must be processed in linear time. A quadratic algorithm
 // would take minutes for each case.
-import { describe, expect, it } from '@jest/globals';
-import { maxFieldErrors } from '../../../apiserver/apimachinery/validation/field-error.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { validateObjectMetaUpdate } from '../../../apiserver/apimachinery/validation/object-meta.js';
-import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { keywordErrors } from '../../../apiserver/schema/structural/structural-keywords.js';
-import { computeQosClass } from '../../../apiserver/kinds/core/pod/pod-resources.js';
-import { populateConditionTimestamps } from '../../../apiserver/kinds/certificates/certificate-signing-request.js';
-import { serviceAllocations } from '../../../apiserver/kinds/core/service/allocation.js';
-import { kinds } from '../../support/objects/kinds.js';
-import { contextOf } from './support.js';
+import { maxFieldErrors } from '../../../apiserver/apimachinery/validation/field-error.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { validateObjectMetaUpdate } from '../../../apiserver/apimachinery/validation/object-meta.ts';
+import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { keywordErrors } from '../../../apiserver/schema/structural/structural-keywords.ts';
+import { computeQosClass } from '../../../apiserver/kinds/core/pod/pod-resources.ts';
+import { populateConditionTimestamps } from '../../../apiserver/kinds/certificates/certificate-signing-request.ts';
+import { serviceAllocations } from '../../../apiserver/kinds/core/service/allocation.ts';
+import { kinds } from '../../support/objects/kinds.ts';
+import { contextOf } from './support.ts';
 
 const many = 200_000;
 const makeStrings = (count = many): string[] =>

@@ -1,4 +1,4 @@
-import { type StrategyCase, objectOf } from './support.js';
+import { type StrategyCase, objectOf } from './support.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 /** Networking, autoscaling, policy and RBAC. */

@@ -1,10 +1,9 @@
 // Tables and field selectors read only some members of an object, which may lack its zero values.
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { parseJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { Filler } from '../../support/objects/filler.js';
-import { kinds } from '../../support/objects/kinds.js';
+import { parseJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { Filler } from '../../support/objects/filler.ts';
+import { kinds } from '../../support/objects/kinds.ts';
 
 /** Drops the members for which `keeps` is false, and those that no cell is deep enough to read. */
 function dropMembers(value, keeps, depth = 0) {

@@ -1,5 +1,5 @@
 // Pod validation cases: a title, the changes to a valid Pod, and the expected errors.
-import { type Change, labelRule } from './support.js';
+import { type Change, labelRule } from './support.ts';
 
 export const podValidationCases: [string, Change[], string[]][] = [
   ['a name', [['spec.containers.0.name', undefined]], ['spec.containers[0].name: Required value']],

@@ -1,5 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
+import { startCluster } from '../../../cluster/index.ts';
 
 let cluster;
 beforeAll(async () => {

@@ -1,19 +1,18 @@
 // Names of Object.prototype properties must behave like any other string, both as field values and
 // as map keys.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { setKey } from '../../../apiserver/apimachinery/json/util.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { setKey } from '../../../apiserver/apimachinery/json/util.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
-import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { typeOf } from '../../../apiserver/schema/compile-type.js';
-import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
-import { everyKind, type KindCase } from '../../support/objects/every-kind.js';
-import { RestFixture, parse, type TestRequest } from '../../support/servers/rest-fixture.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.ts';
+import type { Verb } from '../../../apiserver/kinds/resource.ts';
+import { typeOf } from '../../../apiserver/schema/compile-type.ts';
+import { kubernetesTypes } from '../../../apiserver/schema/type-registry.ts';
+import { everyKind, type KindCase } from '../../support/objects/every-kind.ts';
+import { RestFixture, parse, type TestRequest } from '../../support/servers/rest-fixture.ts';
 
 /** Pairs each inherited name with a control string that name validation treats the same way. */
 const namePairs = [

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry, compareVersions } from '../../../apiserver/kinds/resource-registry.js';
-import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/objects/kinds.js';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry, compareVersions } from '../../../apiserver/kinds/resource-registry.ts';
+import type { Resource } from '../../../apiserver/kinds/resource.ts';
+import { kinds } from '../../support/objects/kinds.ts';
 
 const builtIn = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
 

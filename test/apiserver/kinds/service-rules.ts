@@ -1,5 +1,5 @@
 // Service validation cases: a title, the changes to a valid Service, and the expected errors.
-import type { Change } from './support.js';
+import type { Change } from './support.ts';
 
 export const serviceValidationCases: [string, Change[], string[]][] = [
   ['ports', [['spec.ports', []]], ['spec.ports: Required value']],

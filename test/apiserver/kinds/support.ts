@@ -1,10 +1,9 @@
 // Helpers that run objects through a strategy in the same order as a request does.
-import { expect } from '@jest/globals';
-import type { FieldError } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Strategy, AllocationContext } from '../../../apiserver/kinds/resource.js';
-import { kinds } from '../../support/objects/kinds.js';
+import type { FieldError } from '../../../apiserver/apimachinery/validation/field-error.ts';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Strategy, AllocationContext } from '../../../apiserver/kinds/resource.ts';
+import { kinds } from '../../support/objects/kinds.ts';
 
 /** A Pod template for workloads. */
 export const template: JsonObject = {

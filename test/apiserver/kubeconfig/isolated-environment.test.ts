@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.ts';
 
 describe('isolatedEnvironment', () => {
   it.each([

@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import * as jsonPatch from '../../../apiserver/patch/json-patch.js';
-import { findLocation } from '../../../apiserver/patch/json-pointer.js';
-import { statusOf } from './kubernetes-types.js';
-import { runToCompletion, catchApiError } from './script.js';
-import { countYields, nest, range } from './sizes.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import * as jsonPatch from '../../../apiserver/patch/json-patch.ts';
+import { findLocation } from '../../../apiserver/patch/json-pointer.ts';
+import { statusOf } from './kubernetes-types.ts';
+import { runToCompletion, catchApiError } from './script.ts';
+import { countYields, nest, range } from './sizes.ts';
 
 const { maxJsonPatchOperations: maxOperations } = jsonPatch;
 const applyJsonPatch = (document: Json, patch: Json): Json =>

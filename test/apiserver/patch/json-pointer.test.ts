@@ -1,11 +1,10 @@
-import { expect, it } from '@jest/globals';
 import {
   findLocation,
   read,
   insert,
   overwrite,
   remove,
-} from '../../../apiserver/patch/json-pointer.js';
+} from '../../../apiserver/patch/json-pointer.ts';
 
 const at = (key, container = ['a', 'b']) => ({ container, key });
 

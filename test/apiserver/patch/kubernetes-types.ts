@@ -1,8 +1,8 @@
 // Compiled built-in and custom resource types for the patch tests.
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
-import { typeOf } from '../../../apiserver/schema/compile-type.js';
-import { kubernetesTypes, loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.ts';
+import { typeOf } from '../../../apiserver/schema/compile-type.ts';
+import { kubernetesTypes, loadBuiltInTypes } from '../../../apiserver/schema/type-registry.ts';
 
 export const typeNamed = (name: string): Type => typeOf(name, kubernetesTypes);
 

@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { runToCompletion } from '../../../apiserver/apimachinery/incremental.js';
-import * as steps from '../../../apiserver/patch/merge-patch.js';
-import { statusOf } from './kubernetes-types.js';
-import { countYields, mapOf } from './sizes.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import { runToCompletion } from '../../../apiserver/apimachinery/incremental.ts';
+import * as steps from '../../../apiserver/patch/merge-patch.ts';
+import { statusOf } from './kubernetes-types.ts';
+import { countYields, mapOf } from './sizes.ts';
 
 const applyMergePatch = (target: Json, patch: Json): Json =>
   runToCompletion(steps.applyMergePatch(target, patch));

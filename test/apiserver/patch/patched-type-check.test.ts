@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { assertPatchedType } from '../../../apiserver/patch/patched-type-check.js';
-import { podType, typeNamed } from './kubernetes-types.js';
-import { countYields, range, mapOf } from './sizes.js';
+import { assertPatchedType } from '../../../apiserver/patch/patched-type-check.ts';
+import { podType, typeNamed } from './kubernetes-types.ts';
+import { countYields, range, mapOf } from './sizes.ts';
 
 const spec = { nodeSelector: mapOf(1000), tolerations: range(1000).map(() => ({})) };
 

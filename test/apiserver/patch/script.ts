@@ -1,20 +1,20 @@
 // Runs a sequence of writes against one object and reports field ownership, in the style of the
 // structured-merge-diff tests.
-import { displayPath } from '../../../apiserver/patch/managed-fields/path-element.js';
-import { pathsOf } from '../../../apiserver/patch/managed-fields/field-set.js';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Incremental } from '../../../apiserver/apimachinery/incremental.js';
-import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
-import { applyConfiguration, recordUpdate } from '../../../apiserver/patch/managed-fields/apply.js';
-import { parseFieldsV1 } from '../../../apiserver/patch/managed-fields/fields-v1.js';
+import { displayPath } from '../../../apiserver/patch/managed-fields/path-element.ts';
+import { pathsOf } from '../../../apiserver/patch/managed-fields/field-set.ts';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Incremental } from '../../../apiserver/apimachinery/incremental.ts';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.ts';
+import { applyConfiguration, recordUpdate } from '../../../apiserver/patch/managed-fields/apply.ts';
+import { parseFieldsV1 } from '../../../apiserver/patch/managed-fields/fields-v1.ts';
 import {
   configMapType,
   deploymentType,
   podType,
   customType,
   serviceType,
-} from './kubernetes-types.js';
+} from './kubernetes-types.ts';
 
 const types: Readonly<Record<string, Type>> = {
   ConfigMap: configMapType,

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { mergeList } from '../../../apiserver/patch/strategic-merge-list.js';
-import { runToCompletion, catchApiError } from './script.js';
+import { mergeList } from '../../../apiserver/patch/strategic-merge-list.ts';
+import { runToCompletion, catchApiError } from './script.ts';
 
 function merge(change) {
   const defaults = { before: [], items: [], key: '' };

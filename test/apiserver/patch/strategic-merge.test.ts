@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
-import { anything } from '../../../apiserver/apimachinery/compiled-type.js';
-import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
-import { applyStrategicMergePatch } from '../../../apiserver/patch/strategic-merge.js';
-import { deploymentType, podType, serviceType, statusOf, typeNamed } from './kubernetes-types.js';
-import { runToCompletion } from './script.js';
-import { countYields, range, mapOf } from './sizes.js';
+import { anything } from '../../../apiserver/apimachinery/compiled-type.ts';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.ts';
+import { applyStrategicMergePatch } from '../../../apiserver/patch/strategic-merge.ts';
+import { deploymentType, podType, serviceType, statusOf, typeNamed } from './kubernetes-types.ts';
+import { runToCompletion } from './script.ts';
+import { countYields, range, mapOf } from './sizes.ts';
 
 const patched = (type: Type, target: JsonObject, patch: JsonObject): JsonObject =>
   runToCompletion(applyStrategicMergePatch(target, patch, type));

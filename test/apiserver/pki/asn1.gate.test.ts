@@ -1,10 +1,9 @@
 // Runs the built library under Jest's own module loader, which this repository's tests do not use.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { root } from '../../checkers/test-controller/sweep.js';
-import { certificateRequest } from '../../support/certificates/certificate-request.js';
-import { useFiles } from '../../support/use-files.js';
+import { root } from '../../checkers/test-controller/sweep.ts';
+import { certificateRequest } from '../../support/certificates/certificate-request.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const testFile = `
   const { startCluster } = require(${JSON.stringify(join(root, 'dist/bundle/commonjs/index.js'))});

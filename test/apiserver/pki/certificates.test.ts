@@ -1,10 +1,9 @@
 import { X509Certificate } from 'node:crypto';
-import { describe, expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../apiserver/pki/certificates.js';
+} from '../../../apiserver/pki/certificates.ts';
 
 const dayMs = 24 * 3600 * 1000;
 const nowMs = Date.parse('2026-03-01T00:00:00Z');

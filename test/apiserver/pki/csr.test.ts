@@ -1,6 +1,5 @@
 // Tests extracting the subject organizations from a CSR, consistently with other PEM parsers.
-import { describe, expect, it } from '@jest/globals';
-import { isCertificateRequest, csrOrganizations, parseCsr } from '../../../apiserver/pki/csr.js';
+import { isCertificateRequest, csrOrganizations, parseCsr } from '../../../apiserver/pki/csr.ts';
 import {
   oid,
   integer,
@@ -8,8 +7,8 @@ import {
   set,
   tagged,
   utf8String,
-} from '../../../apiserver/pki/der-writer.js';
-import { certificateRequest } from '../../support/certificates/certificate-request.js';
+} from '../../../apiserver/pki/der-writer.ts';
+import { certificateRequest } from '../../support/certificates/certificate-request.ts';
 
 const pemOf = (organization: string): string =>
   Buffer.from(certificateRequest('eve', organization).request, 'base64').toString();

@@ -1,17 +1,16 @@
 import { writeFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
 import {
   parseServiceAccountKeys,
   parseSigningKey,
-} from '../../../apiserver/auth/authentication/service-account/keys.js';
-import { readServerEndpoint } from '../../../apiserver/kubeconfig/connection.js';
-import { createCa } from '../../../apiserver/pki/certificates.js';
-import { findPemLayoutError, parsePrivateKey } from '../../../apiserver/pki/pem-file.js';
-import { readPair } from '../../../apiserver/pki/pki.js';
-import { checkCertificate } from '../../../cluster/server/certs/credential-files.js';
-import { readKeyPair } from '../../../cluster/server/certs/listener-tls.js';
-import { startCluster } from '../../../cluster/index.js';
-import { useFiles } from '../../support/use-files.js';
+} from '../../../apiserver/auth/authentication/service-account/keys.ts';
+import { readServerEndpoint } from '../../../apiserver/kubeconfig/connection.ts';
+import { createCa } from '../../../apiserver/pki/certificates.ts';
+import { findPemLayoutError, parsePrivateKey } from '../../../apiserver/pki/pem-file.ts';
+import { readPair } from '../../../apiserver/pki/pki.ts';
+import { checkCertificate } from '../../../cluster/server/certs/credential-files.ts';
+import { readKeyPair } from '../../../cluster/server/certs/listener-tls.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const validity = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 const { certificate, key } = createCa('ca', validity);

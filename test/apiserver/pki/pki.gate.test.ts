@@ -2,11 +2,10 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { firstAddress, servingSans } from '../../../apiserver/pki/serving-sans.js';
-import { createCa } from '../../../apiserver/pki/certificates.js';
-import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
-import { isFresh, openCa, openPki, savePair, validity } from '../../../apiserver/pki/pki.js';
+import { firstAddress, servingSans } from '../../../apiserver/pki/serving-sans.ts';
+import { createCa } from '../../../apiserver/pki/certificates.ts';
+import { openSelfSigned } from '../../../apiserver/pki/self-signed.ts';
+import { isFresh, openCa, openPki, savePair, validity } from '../../../apiserver/pki/pki.ts';
 
 const dayMs = 24 * 3600 * 1000;
 const nowMs = Date.parse('2026-03-01T00:00:00Z');

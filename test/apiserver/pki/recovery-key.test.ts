@@ -1,4 +1,3 @@
-import { expect, it } from '@jest/globals';
 import {
   formatRecoveryKey,
   generateRecoveryKey,
@@ -6,7 +5,7 @@ import {
   parseRecoveryKeys,
   sealKeys,
   unsealKeys,
-} from '../../../apiserver/pki/recovery-key.js';
+} from '../../../apiserver/pki/recovery-key.ts';
 
 const [key, other] = [generateRecoveryKey(), generateRecoveryKey()];
 const line = formatRecoveryKey(key);

@@ -1,7 +1,6 @@
 // Tests the changes of Kubernetes 1.37, each beside the answer of the default release.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/servers/running-server.js';
-import { customRequests, observe } from './observe.js';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { customRequests, observe } from './observe.ts';
 
 let older: TestServer;
 let newer: TestServer;

@@ -1,5 +1,5 @@
 // Runs a case of cases.ts on a server, and reduces the responses to lines of text.
-import { until } from '../../support/until.js';
+import { until } from '../../support/until.ts';
 
 /** The requests that create a CRD, whose `spec` has the schema, and then a custom resource. */
 export function customRequests(group, schema, object) {

@@ -1,9 +1,8 @@
 // Compares frontdesk, as each of three releases, with the recorded answers to cases.ts.
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { TestServer } from '../../support/servers/running-server.js';
-import { cases } from './cases.js';
-import { observe } from './observe.js';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { cases } from './cases.ts';
+import { observe } from './observe.ts';
 
 const answersFile = new URL('../../../../test/apiserver/releases/answers.json', import.meta.url);
 const answers = JSON.parse(readFileSync(answersFile, 'utf8'));

@@ -1,10 +1,9 @@
 // stored-by-31766d5b.json has the keys and values that frontdesk 0.5.0 stored for objects which one
 // of these releases rejects or changes. Their managedFields are left out.
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { freePorts } from '../../support/network/free-ports.js';
-import { TestServer } from '../../support/servers/running-server.js';
-import { until } from '../../support/until.js';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { until } from '../../support/until.ts';
 
 const file = new URL(
   '../../../../test/apiserver/releases/stored-by-31766d5b.json',

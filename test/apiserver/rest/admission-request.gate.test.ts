@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { pod, configMap } from '../../support/objects/objects.js';
-import { openRest, countLargeSteps } from './open-rest.js';
+import { pod, configMap } from '../../support/objects/objects.ts';
+import { openRest, countLargeSteps } from './open-rest.ts';
 
 const options = (kind, fields) => ({ kind, apiVersion: 'meta.k8s.io/v1', ...fields });
 

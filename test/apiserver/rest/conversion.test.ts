@@ -1,6 +1,5 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { certificateRequest } from '../../support/certificates/certificate-request.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { certificateRequest } from '../../support/certificates/certificate-request.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 let fixture: RestFixture;
 beforeEach(async () => {

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { crdPreconditions } from '../../../apiserver/rest/crd-precondition.js';
-import { openRest, withProperties, widget } from './open-rest.js';
+import { crdPreconditions } from '../../../apiserver/rest/crd-precondition.ts';
+import { openRest, withProperties, widget } from './open-rest.ts';
 
 async function setUp() {
   const rest = await openRest();

@@ -1,5 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { deleteOptions, toAdmissionDeleteOptions } from '../../../apiserver/rest/delete-options.js';
+import { deleteOptions, toAdmissionDeleteOptions } from '../../../apiserver/rest/delete-options.ts';
 
 const typeMeta = { kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/v1' };
 const read = (value, query) =>

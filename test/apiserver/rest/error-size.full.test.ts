@@ -1,11 +1,10 @@
 // Checks that the error response stays small and is produced in about one traversal, however many
 // errors an object has.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { validateCustomResource } from '../../../apiserver/schema/structural/validate-custom-resource.js';
-import { invalidObject } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { validateCustomResource } from '../../../apiserver/schema/structural/validate-custom-resource.ts';
+import { invalidObject } from '../../../apiserver/apimachinery/validation/field-error.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 const maxResponseBytes = 512 * 1024;
 const many = 20_000;

@@ -1,9 +1,8 @@
 // The writes in which users first meet a difference from kube-apiserver, with the responses of
 // 1.34. test/differential/fields/ compares every field, but needs the real server.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { until } from '../../support/until.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { until } from '../../support/until.ts';
 
 const servers = {};
 beforeAll(async () => {

@@ -1,13 +1,12 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   tolerateInheritedErrors,
   validateAgainstNormalizedOld,
-} from '../../../apiserver/rest/legacy-object-validation.js';
-import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
-import { runToCompletion } from '../patch/script.js';
-import { openRest } from './open-rest.js';
-import { storeAsIs } from './store-as-is.js';
+} from '../../../apiserver/rest/legacy-object-validation.ts';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.ts';
+import { runToCompletion } from '../patch/script.ts';
+import { openRest } from './open-rest.ts';
+import { storeAsIs } from './store-as-is.ts';
 
 // Tests updates to objects stored by the first release, which kept empty strings and lacked some
 // defaults.

@@ -1,10 +1,9 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   parse,
   RestFixture,
   type TestResponse,
   type WatchLog,
-} from '../../support/servers/rest-fixture.js';
+} from '../../support/servers/rest-fixture.ts';
 
 describe('list watch', () => {
   const maps = { resource: 'configmaps' };

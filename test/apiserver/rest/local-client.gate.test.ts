@@ -1,12 +1,11 @@
 // Tests what only the in-process client does. test/contracts/client.gate.test.ts has the rest.
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { localClient } from '../../../apiserver/rest/local-client.js';
-import { systemTimer } from '../../../runtime/time/timer.js';
-import { until } from '../../support/until.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { configMaps, map } from './config-maps.js';
-import { countLargeSteps } from './open-rest.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { localClient } from '../../../apiserver/rest/local-client.ts';
+import { systemTimer } from '../../../runtime/time/timer.ts';
+import { until } from '../../support/until.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { configMaps, map } from './config-maps.ts';
+import { countLargeSteps } from './open-rest.ts';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };
 const pod = {

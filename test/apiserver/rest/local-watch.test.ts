@@ -1,13 +1,12 @@
 // Checks that a local client watch runs until its signal aborts and misses no events.
 import { getEventListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { iterateWatch } from '../../../apiserver/rest/local-watch.js';
-import { localClient } from '../../../apiserver/rest/local-client.js';
-import { collectGarbage } from '../../support/garbage.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { configMaps, map } from './config-maps.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
+import { iterateWatch } from '../../../apiserver/rest/local-watch.ts';
+import { localClient } from '../../../apiserver/rest/local-client.ts';
+import { collectGarbage } from '../../support/garbage.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { configMaps, map } from './config-maps.ts';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };
 

@@ -1,9 +1,8 @@
 // Regression tests for string handling that used to take quadratic time, which is minutes at these
 // sizes.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { compile } from '../../../apiserver/cel/environment.js';
-import { GoPattern, MatchBudget } from '../../../apiserver/schema/regex/re2.js';
-import { testCluster } from '../../../cluster/testing/index.js';
+import { compile } from '../../../apiserver/cel/environment.ts';
+import { GoPattern, MatchBudget } from '../../../apiserver/schema/regex/re2.ts';
+import { testCluster } from '../../../cluster/testing/index.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { crd } from '../../support/objects/objects.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { startCluster } from '../../../cluster/index.js';
-import { ownableFields } from '../../../apiserver/rest/managed-fields.js';
+import { crd } from '../../support/objects/objects.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { ownableFields } from '../../../apiserver/rest/managed-fields.ts';
 
 it('the main endpoint of a kind with an immutable spec owns neither spec nor status', () => {
   const resource = { strategy: { hasImmutableSpec: true } };

@@ -1,10 +1,9 @@
 // Fuzzes the REST layer with mutated manifests. Every response must be an object or an ApiError
 // below 500, and every stored object must be readable.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { Verb } from '../../../apiserver/kinds/resource.ts';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.ts';
 
 type Value = null | boolean | number | string | Value[] | { [key: string]: Value };
 

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { metadataRules } from '../../../apiserver/rest/metadata-rules.js';
+import { metadataRules } from '../../../apiserver/rest/metadata-rules.ts';
 
 it.each([
   [{ strategy: {} }, 'create update', 'create update status'],

@@ -1,6 +1,5 @@
-import { expect, it, jest } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 async function openFixture() {
   const fixture = await new RestFixture().open();

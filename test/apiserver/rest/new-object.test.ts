@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { NameGenerator, restoreStatusZeros } from '../../../apiserver/rest/new-object.js';
-import { loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
+import { NameGenerator, restoreStatusZeros } from '../../../apiserver/rest/new-object.ts';
+import { loadBuiltInTypes } from '../../../apiserver/schema/type-registry.ts';
 
 it('NameGenerator recognizes only a name that it has generated', () => {
   const [used, unused] = [new NameGenerator(() => 0), new NameGenerator(() => 0)];

@@ -1,7 +1,6 @@
 // Tests writes that would leave an object impossible to update or decode, or would drop data that
 // other components depend on.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../cluster/testing/index.js';
+import { testCluster } from '../../../cluster/testing/index.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,10 +1,9 @@
-import { beforeAll, expect, it } from '@jest/globals';
-import { Release } from '../../../apiserver/releases/release.js';
-import { OfflineValidator } from '../../../apiserver/rest/offline-validator.js';
-import { certificateRequest } from '../../support/certificates/certificate-request.js';
-import { configMap, pod, crd } from '../../support/objects/objects.js';
-import { mapOf } from '../patch/sizes.js';
-import { withProperties, widget } from './open-rest.js';
+import { Release } from '../../../apiserver/releases/release.ts';
+import { OfflineValidator } from '../../../apiserver/rest/offline-validator.ts';
+import { certificateRequest } from '../../support/certificates/certificate-request.ts';
+import { configMap, pod, crd } from '../../support/objects/objects.ts';
+import { mapOf } from '../patch/sizes.ts';
+import { withProperties, widget } from './open-rest.ts';
 
 let validator;
 beforeAll(() => {

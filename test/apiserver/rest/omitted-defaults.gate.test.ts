@@ -1,9 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { expect, it, jest } from '@jest/globals';
-import { warnOfOmittedDefaults } from '../../../apiserver/rest/omitted-defaults.js';
-import { scheduler } from '../../../runtime/scheduler/scheduler.js';
-import { range } from '../patch/sizes.js';
-import { openRest, withProperties, widget } from './open-rest.js';
+import { warnOfOmittedDefaults } from '../../../apiserver/rest/omitted-defaults.ts';
+import { scheduler } from '../../../runtime/scheduler/scheduler.ts';
+import { range } from '../patch/sizes.ts';
+import { openRest, withProperties, widget } from './open-rest.ts';
 
 it('a read warns once if it omits large defaults', async () => {
   const rest = await openRest();

@@ -1,13 +1,12 @@
 // A RestFixture for one test, with short requests, one admission plugin and custom resources.
-import { jest } from '@jest/globals';
-import { AdmissionChain } from '../../../apiserver/admission/chain.js';
-import { patchMediaTypes } from '../../../apiserver/apimachinery/patch-media-types.js';
-import { parseCrd } from '../../../apiserver/crd/crd.js';
-import { buildCrdResources } from '../../../apiserver/crd/served-resources.js';
-import { scheduler } from '../../../runtime/scheduler/scheduler.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { crd, crdVersion } from '../../support/objects/objects.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { AdmissionChain } from '../../../apiserver/admission/chain.ts';
+import { patchMediaTypes } from '../../../apiserver/apimachinery/patch-media-types.ts';
+import { parseCrd } from '../../../apiserver/crd/crd.ts';
+import { buildCrdResources } from '../../../apiserver/crd/served-resources.ts';
+import { scheduler } from '../../../runtime/scheduler/scheduler.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { crd, crdVersion } from '../../support/objects/objects.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 const parseEntry = ({ bytes }) => JSON.parse(Buffer.from(bytes).toString());
 

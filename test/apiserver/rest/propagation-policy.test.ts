@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { propagationFinalizers } from '../../../apiserver/rest/propagation-policy.js';
+import { propagationFinalizers } from '../../../apiserver/rest/propagation-policy.ts';
 
 it.each([
   ['', 'events', []],

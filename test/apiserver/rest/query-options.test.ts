@@ -1,5 +1,4 @@
 // The rules are from "Kubernetes API Concepts" and the reference of the common parameters.
-import { expect, it } from '@jest/globals';
 import {
   listParameters,
   readBoolean,
@@ -7,7 +6,7 @@ import {
   toAdmissionOptions,
   writeParameters,
   parseResourceVersion,
-} from '../../../apiserver/rest/query-options.js';
+} from '../../../apiserver/rest/query-options.ts';
 
 const parsers = {
   list: (query) => listParameters(query, false),

@@ -1,17 +1,16 @@
 // Tests validation ratcheting: an update may keep an invalid value that the stored
 // object has.
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import {
   untouched,
   sameValue,
   previouslyInvalid,
-} from '../../../apiserver/kinds/validation/ratcheting.js';
-import { Ratcheting } from '../../../apiserver/rest/ratcheting.js';
-import { cases } from '../../differential/validation-cases.js';
-import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
-import { runToCompletion } from '../patch/script.js';
-import { storeAsIs } from './store-as-is.js';
+} from '../../../apiserver/kinds/validation/ratcheting.ts';
+import { Ratcheting } from '../../../apiserver/rest/ratcheting.ts';
+import { cases } from '../../differential/validation-cases.ts';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.ts';
+import { runToCompletion } from '../patch/script.ts';
+import { storeAsIs } from './store-as-is.ts';
 
 let fixture: RestFixture;
 beforeAll(async () => {

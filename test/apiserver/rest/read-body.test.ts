@@ -1,11 +1,10 @@
 // The expected results are those of kube-apiserver 1.34.3.
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { Release } from '../../../apiserver/releases/release.js';
-import { readBody, ownKind, decodeRequest } from '../../../apiserver/rest/read-body.js';
-import { WriteYielder } from '../../../apiserver/rest/write-yielder.js';
-import { pod } from '../../support/objects/objects.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { openRest, countLargeSteps } from './open-rest.js';
+import { Release } from '../../../apiserver/releases/release.ts';
+import { readBody, ownKind, decodeRequest } from '../../../apiserver/rest/read-body.ts';
+import { WriteYielder } from '../../../apiserver/rest/write-yielder.ts';
+import { pod } from '../../support/objects/objects.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { openRest, countLargeSteps } from './open-rest.ts';
 
 let fixture: RestFixture;
 beforeAll(async () => {

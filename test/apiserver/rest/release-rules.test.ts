@@ -1,20 +1,19 @@
 // Like kube-apiserver, the server drops fields of disabled feature gates unless the existing object
 // already uses them.
-import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { defaultRelease, Release } from '../../../apiserver/releases/release.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { defaultRelease, Release } from '../../../apiserver/releases/release.ts';
 import {
   dropDisabledFields,
   remedy,
   keepsDisabledFields,
   findRejectedValues,
   findUnknownFields,
-} from '../../../apiserver/rest/release-rules.js';
-import { kubernetesTypes, loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
-import { testCluster } from '../../../cluster/testing/index.js';
-import { pod } from '../../support/objects/objects.js';
-import { objectOf } from '../kinds/support.js';
-import { openRest } from './open-rest.js';
+} from '../../../apiserver/rest/release-rules.ts';
+import { kubernetesTypes, loadBuiltInTypes } from '../../../apiserver/schema/type-registry.ts';
+import { testCluster } from '../../../cluster/testing/index.ts';
+import { pod } from '../../support/objects/objects.ts';
+import { objectOf } from '../kinds/support.ts';
+import { openRest } from './open-rest.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 const sources = [{ clusterTrustBundle: { name: 'a', path: 'b' } }, { configMap: { name: 'c' } }];

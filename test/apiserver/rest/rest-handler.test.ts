@@ -1,6 +1,5 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.ts';
 
 const configMaps = { resource: 'configmaps' };
 const map = (name: string, data: Record<string, string> = {}): object => ({

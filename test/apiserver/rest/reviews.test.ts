@@ -1,9 +1,8 @@
 // Tests the attributes and the results of access reviews. The fields and their rules are from
 // the API reference of authorization.k8s.io/v1 and from KEP-4601.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { emptyRule } from '../../../apiserver/auth/authorization/authorizer.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { countLargeSteps, openRest } from './open-rest.js';
+import { emptyRule } from '../../../apiserver/auth/authorization/authorizer.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { countLargeSteps, openRest } from './open-rest.ts';
 
 let fixture, asked, answer;
 beforeAll(async () => {

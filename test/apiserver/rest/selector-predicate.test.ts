@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { Release } from '../../../apiserver/releases/release.js';
-import { selectionOf } from '../../../apiserver/rest/selector-predicate.js';
-import { fieldAttribute, labelAttribute } from '../../../apiserver/storage/cache/attribute.js';
-import { range } from '../patch/sizes.js';
+import { Release } from '../../../apiserver/releases/release.ts';
+import { selectionOf } from '../../../apiserver/rest/selector-predicate.ts';
+import { fieldAttribute, labelAttribute } from '../../../apiserver/storage/cache/attribute.ts';
+import { range } from '../patch/sizes.ts';
 
 const select = ({ scope = 'Namespaced', namespace, labels = '', fields = '', minor = 36 }) =>
   selectionOf(

@@ -1,6 +1,5 @@
 // Tests the early rejection, before parsing, of bodies that are too large to store.
-import { expect, it, describe } from '@jest/globals';
-import { rejectOversizedBody, rejectOversizedObject } from '../../../apiserver/rest/size-limits.js';
+import { rejectOversizedBody, rejectOversizedObject } from '../../../apiserver/rest/size-limits.ts';
 
 const patch = 'application/merge-patch+json';
 

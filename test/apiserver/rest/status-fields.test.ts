@@ -1,9 +1,8 @@
 // The rules are those of each kind's status strategy in kube-apiserver.
-import { expect, it } from '@jest/globals';
 import {
   fieldsIgnoredByStatus,
   metadataWrittenByStatus,
-} from '../../../apiserver/rest/status-fields.js';
+} from '../../../apiserver/rest/status-fields.ts';
 
 const identity = 'name generateName uid deletionGracePeriodSeconds';
 const all = `labels annotations finalizers ownerReferences ${identity} deletionTimestamp`;

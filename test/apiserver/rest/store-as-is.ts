@@ -1,6 +1,6 @@
 // Creates stored objects that the API would no longer accept.
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { TestRequest, RestFixture } from '../../support/servers/rest-fixture.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { TestRequest, RestFixture } from '../../support/servers/rest-fixture.ts';
 
 /** Writes an object directly to the store, without defaulting or validation. */
 export async function storeAsIs(

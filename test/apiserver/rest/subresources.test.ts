@@ -1,7 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { pod as podManifest } from '../../support/objects/objects.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { pod as podManifest } from '../../support/objects/objects.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';

@@ -1,14 +1,13 @@
-import { expect, it, jest } from '@jest/globals';
-import { Release } from '../../../apiserver/releases/release.js';
+import { Release } from '../../../apiserver/releases/release.ts';
 import {
   isReadyForRemoval,
   prepareUpdate,
   mainRules,
-} from '../../../apiserver/rest/update-pipeline.js';
-import { createWriteContext } from '../../../apiserver/rest/write-context.js';
-import { configMap, pod } from '../../support/objects/objects.js';
-import { openRest, withProperties, widget } from './open-rest.js';
-import { storeAsIs } from './store-as-is.js';
+} from '../../../apiserver/rest/update-pipeline.ts';
+import { createWriteContext } from '../../../apiserver/rest/write-context.ts';
+import { configMap, pod } from '../../support/objects/objects.ts';
+import { openRest, withProperties, widget } from './open-rest.ts';
+import { storeAsIs } from './store-as-is.ts';
 
 const service = (metadata) => ({
   metadata: { name: 'a', ...metadata },

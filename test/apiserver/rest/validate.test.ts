@@ -1,14 +1,13 @@
 // A field name in a custom resource can be as long as the request body, so reporting errors under
 // it must use bounded memory.
-import { expect, it, describe, jest } from '@jest/globals';
-import { invalid } from '../../../apiserver/apimachinery/validation/field-error.js';
+import { invalid } from '../../../apiserver/apimachinery/validation/field-error.ts';
 import {
   throwIfInvalid,
   throwIfTooManyErrors,
   structuralErrors,
   ruleErrors,
-} from '../../../apiserver/rest/validate.js';
-import { catchApiError } from '../patch/script.js';
+} from '../../../apiserver/rest/validate.ts';
+import { catchApiError } from '../patch/script.ts';
 
 it('deduplicates 4,000 errors under a 1 MB field name without formatting all of them', () => {
   const long = 'x'.repeat(1_000_000);

@@ -1,12 +1,11 @@
 // Checks that write preconditions and side effects share the transaction of the write. Concurrent
 // Service creates combine a quota, a cluster IP allocation and a namespace check.
-import { expect, it } from '@jest/globals';
-import { localClient } from '../../../apiserver/rest/local-client.js';
-import { connectEtcd, prefixEnd, type KeyValueStore } from '../../../store/index.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { withStoreLatency } from '../../support/stores/store-latency.js';
-import { EtcdProcess } from '../../support/programs/etcd-process.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { localClient } from '../../../apiserver/rest/local-client.ts';
+import { connectEtcd, prefixEnd, type KeyValueStore } from '../../../store/index.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { withStoreLatency } from '../../support/stores/store-latency.ts';
+import { EtcdProcess } from '../../support/programs/etcd-process.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 const alice = { name: 'alice', uid: '', groups: ['system:authenticated'], extra: {} };
 /** Creates a quota with its status, because no quota controller runs in this fixture. */

@@ -1,10 +1,9 @@
 // Checks that requests on large objects yield to the event loop between their steps.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { WriteYielder } from '../../../apiserver/rest/write-yielder.js';
-import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
-import { countLoopIterationsUntil } from './loop-iterations.js';
-import { countLargeSteps } from './open-rest.js';
+import type { Verb } from '../../../apiserver/kinds/resource.ts';
+import { WriteYielder } from '../../../apiserver/rest/write-yielder.ts';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.ts';
+import { countLoopIterationsUntil } from './loop-iterations.ts';
+import { countLargeSteps } from './open-rest.ts';
 
 let fixture: RestFixture;
 beforeEach(async () => {

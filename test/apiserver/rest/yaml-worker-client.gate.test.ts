@@ -1,9 +1,8 @@
 // Checks that large YAML bodies are parsed in a worker thread with the same results and errors as
 // on the main thread.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { clearImmediate, setImmediate } from 'node:timers';
-import { parseLargeYaml } from '../../../apiserver/rest/yaml-worker-client.js';
-import { decodeValue, type Decoded } from '../../../apiserver/schema/decode.js';
+import { parseLargeYaml } from '../../../apiserver/rest/yaml-worker-client.ts';
+import { decodeValue, type Decoded } from '../../../apiserver/schema/decode.ts';
 
 const header = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';
 const long = `${header}data:\n${'  a: "1"\n'.repeat(10_000)}`;

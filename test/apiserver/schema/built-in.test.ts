@@ -1,9 +1,8 @@
 // Tests the order, paths and limits of the errors that ajv reports for built-in types.
-import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { decodeBody } from '../../../apiserver/schema/decode.js';
-import { identityOf } from '../../../apiserver/schema/unique-items.js';
-import { types, validator } from './reading.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { decodeBody } from '../../../apiserver/schema/decode.ts';
+import { identityOf } from '../../../apiserver/schema/unique-items.ts';
+import { types, validator } from './reading.ts';
 
 function problems(object: JsonObject, schemaName: string): string[] {
   const name = schemaName.startsWith('io.') ? schemaName : `io.k8s.api.${schemaName}`;

@@ -1,8 +1,7 @@
 // Tests pruning, defaulting and validation of custom resources against their CRD schema.
-import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { read, getBadRequestMessage, types, validator } from './reading.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { read, getBadRequestMessage, types, validator } from './reading.ts';
 
 const widget = {
   gvk: { group: 'example.com', version: 'v1', kind: 'Widget' },

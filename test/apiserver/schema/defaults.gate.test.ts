@@ -1,12 +1,11 @@
 // Tests the size limits and cost of CRD schema defaults.
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { coerceStored } from '../../../apiserver/schema/structural/coerce-stored.js';
-import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import { read, types } from './reading.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { coerceStored } from '../../../apiserver/schema/structural/coerce-stored.ts';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.ts';
+import { read, types } from './reading.ts';
 
 const gvk = { group: 'example.com', version: 'v1', kind: 'Row' };
 

@@ -1,15 +1,14 @@
 // Fuzzes request decoding: every input must produce an object or a 4xx ApiError.
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { cloneJson, setKey, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { cloneJson, setKey, stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import { validateObjectMeta } from '../../../apiserver/apimachinery/validation/object-meta.js';
-import { deployment, read, validator } from './reading.js';
+} from '../../../apiserver/apimachinery/kube-object.ts';
+import { validateObjectMeta } from '../../../apiserver/apimachinery/validation/object-meta.ts';
+import { deployment, read, validator } from './reading.ts';
 
 const valid: JsonObject = {
   apiVersion: 'apps/v1',

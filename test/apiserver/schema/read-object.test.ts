@@ -1,8 +1,7 @@
 // Tests decoding of request bodies: rejection, pruning, warnings and defaulting.
-import { describe, expect, it } from '@jest/globals';
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { deployment, pod, read, getBadRequestMessage, types } from './reading.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { deployment, pod, read, getBadRequestMessage, types } from './reading.ts';
 
 const asPod = 'Pod in version "v1" cannot be handled as a Pod: ';
 const inSpec = (spec: Json): Json => ({ spec });

@@ -1,15 +1,15 @@
 // Shared helpers for the schema tests: the built-in types, and a function that decodes a body as
 // the server does.
-import { decodeBody } from '../../../apiserver/schema/decode.js';
-import { loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
+import { decodeBody } from '../../../apiserver/schema/decode.ts';
+import { loadBuiltInTypes } from '../../../apiserver/schema/type-registry.ts';
 import {
   readObject,
   type FieldValidation,
   type ReadOptions,
-} from '../../../apiserver/schema/read-object.js';
-import { Validator } from '../../../apiserver/schema/validator.js';
-import type { Json, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+} from '../../../apiserver/schema/read-object.ts';
+import { Validator } from '../../../apiserver/schema/validator.ts';
+import type { Json, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
 
 export const types = loadBuiltInTypes();
 export const validator = new Validator(types);

@@ -1,6 +1,5 @@
 // Tests type lookup by name and kind, and invalidation of derived data when a type changes.
-import { describe, expect, it } from '@jest/globals';
-import { loadBuiltInTypes, TypeRegistry } from '../../../apiserver/schema/type-registry.js';
+import { loadBuiltInTypes, TypeRegistry } from '../../../apiserver/schema/type-registry.ts';
 
 const types = loadBuiltInTypes();
 

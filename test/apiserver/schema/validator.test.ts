@@ -1,8 +1,7 @@
 // Tests that all constraint violations of a built-in type are reported with their field paths.
-import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { invalidObject, required } from '../../../apiserver/apimachinery/validation/field-error.js';
-import { types, validator } from './reading.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { invalidObject, required } from '../../../apiserver/apimachinery/validation/field-error.ts';
+import { types, validator } from './reading.ts';
 
 function problems(object: JsonObject, schemaName: string): string[] {
   const name = `io.k8s.api.${schemaName}`;

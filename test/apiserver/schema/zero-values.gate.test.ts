@@ -1,12 +1,11 @@
 // The expected results are those of kube-apiserver 1.34.3.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../cluster/index.js';
-import { typeOf } from '../../../apiserver/schema/compile-type.js';
-import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
-import { fillZeros } from '../../../apiserver/schema/zero-values.js';
-import { everyKind } from '../../support/objects/every-kind.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { storeAsIs } from '../rest/store-as-is.js';
+import { startCluster, type Cluster } from '../../../cluster/index.ts';
+import { typeOf } from '../../../apiserver/schema/compile-type.ts';
+import { kubernetesTypes } from '../../../apiserver/schema/type-registry.ts';
+import { fillZeros } from '../../../apiserver/schema/zero-values.ts';
+import { everyKind } from '../../support/objects/every-kind.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { storeAsIs } from '../rest/store-as-is.ts';
 
 const pod = { spec: { containers: [{ name: 'p', image: 'i' }] } };
 const status = { containerStatuses: [{ name: 'p' }] };

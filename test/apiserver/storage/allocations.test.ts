@@ -1,12 +1,11 @@
-import { expect, it, jest } from '@jest/globals';
-import { allocationHook } from '../../../apiserver/storage/allocations.js';
-import { KeyLayout, encodeKey } from '../../../apiserver/storage/keys.js';
+import { allocationHook } from '../../../apiserver/storage/allocations.ts';
+import { KeyLayout, encodeKey } from '../../../apiserver/storage/keys.ts';
 import {
   nodePortBitmapHook,
   nodePortKeyPrefix,
   portsInBitmap,
-} from '../../../apiserver/storage/node-port-bitmap.js';
-import { openWidgets, widget, widgetResource } from './widget-storage.js';
+} from '../../../apiserver/storage/node-port-bitmap.ts';
+import { openWidgets, widget, widgetResource } from './widget-storage.ts';
 
 const bitmapKey = '/registry/ranges/servicenodeports';
 const conflictError = { field: 'ports', reason: 'FieldValueInvalid', message: 'taken' };

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { internJson } from '../../../apiserver/apimachinery/json/interned.js';
-import { Codec } from '../../../apiserver/storage/codec.js';
+import { parseJson } from '../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { internJson } from '../../../apiserver/apimachinery/json/interned.ts';
+import { Codec } from '../../../apiserver/storage/codec.ts';
 
 const codec = new Codec({
   kind: 'ConfigMap',

@@ -1,7 +1,6 @@
 // Tests what a write sends to the store, and how it continues after a conflict.
-import { describe, expect, it, jest } from '@jest/globals';
-import { requireUnchanged } from '../../../apiserver/storage/preconditions.js';
-import { StoreError } from '../../../store/index.js';
+import { requireUnchanged } from '../../../apiserver/storage/preconditions.ts';
+import { StoreError } from '../../../store/index.ts';
 import {
   createLatch,
   fresh,
@@ -11,7 +10,7 @@ import {
   prefix,
   settle,
   widget,
-} from './widget-storage.js';
+} from './widget-storage.ts';
 
 const open = (options) => openWidgets({ initial: { 'a/w': { size: 0 } }, ...options });
 const grow = ({ object }) => ({ object: { ...object, size: object.size + 1 } });

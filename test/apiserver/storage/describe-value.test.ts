@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { describeValue } from '../../../apiserver/storage/describe-value.js';
+import { describeValue } from '../../../apiserver/storage/describe-value.ts';
 
 const uid = '6f1c1f0e-8a57-4c5b-9d3e-2b7a4c9e1d20';
 const json = (kind) => JSON.stringify({ kind, metadata: { name: 'kube-system', uid } });

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { detectLayout, detectRoot } from '../../../apiserver/storage/detect-layout.js';
-import { openWidgets } from './widget-storage.js';
+import { detectLayout, detectRoot } from '../../../apiserver/storage/detect-layout.ts';
+import { openWidgets } from './widget-storage.ts';
 
 const storeWith = async (keys) =>
   (await openWidgets({ initial: Object.fromEntries(keys.map((key) => [key, ''])) })).store;

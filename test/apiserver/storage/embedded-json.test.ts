@@ -1,7 +1,6 @@
 // Tests the bytes of values that a release before 0.9.0 has stored.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { transcodeObject } from '../../../apiserver/schema/protobuf/transcode.js';
-import { crd, CrdFixture } from '../../controllers/crd-fixture.js';
+import { transcodeObject } from '../../../apiserver/schema/protobuf/transcode.ts';
+import { crd, CrdFixture } from '../../controllers/crd-fixture.ts';
 
 let fixture;
 beforeEach(async () => {

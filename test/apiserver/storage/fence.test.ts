@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { FencedStore } from '../../../apiserver/storage/fence.js';
+import { FencedStore } from '../../../apiserver/storage/fence.ts';
 
 it('a FencedStore passes its transactions through the fence', () => {
   const store = {};

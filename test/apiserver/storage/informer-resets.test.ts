@@ -1,9 +1,8 @@
 // Tests what an informer delivers around resets of its cache and unreadable objects.
-import { expect, it, jest } from '@jest/globals';
-import { startInformer } from '../../../apiserver/storage/informer.js';
-import { StoreError } from '../../../store/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { createLatch, opFor, openWidgets, prefix, settle } from './widget-storage.js';
+import { startInformer } from '../../../apiserver/storage/informer.ts';
+import { StoreError } from '../../../store/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { createLatch, opFor, openWidgets, prefix, settle } from './widget-storage.ts';
 
 const version = (size, uid = '1') => ({ metadata: { uid }, size });
 

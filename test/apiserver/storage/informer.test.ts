@@ -1,13 +1,12 @@
 // Checks that informers keep working across store outages.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { setImmediate as turn } from 'node:timers/promises';
-import { startControllers } from '../../../controllers/registry.js';
-import { startInformer } from '../../../apiserver/storage/informer.js';
-import type { Op } from '../../../store/index.js';
-import { collectGarbage } from '../../support/garbage.js';
-import { StoreOutage } from '../../support/stores/interrupted-store.js';
-import { CrdFixture, crd, crdResource } from '../../controllers/crd-fixture.js';
-import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
+import { startControllers } from '../../../controllers/registry.ts';
+import { startInformer } from '../../../apiserver/storage/informer.ts';
+import type { Op } from '../../../store/index.ts';
+import { collectGarbage } from '../../support/garbage.ts';
+import { StoreOutage } from '../../support/stores/interrupted-store.ts';
+import { CrdFixture, crd, crdResource } from '../../controllers/crd-fixture.ts';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.ts';
 
 let fixture: CrdFixture;
 let interruption: StoreOutage;

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { keepStoredFields } from '../../../apiserver/storage/keep-stored-fields.js';
+import { keepStoredFields } from '../../../apiserver/storage/keep-stored-fields.ts';
 
 it("stores a change of metadata without a conversion webhook's changes", async () => {
   const before = { kind: 'Host', apiVersion: 'example.com/v1', spec: { host: 'a', port: '1' } };

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { KeyLocks, LockHandle } from '../../../apiserver/storage/key-locks.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { KeyLocks, LockHandle } from '../../../apiserver/storage/key-locks.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 it('a lock passes to its waiters in order, and a handle holds only one', async () => {
   const locks = new KeyLocks();

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { summarizeKeys } from '../../../apiserver/storage/key-summary.js';
-import { openWidgets } from './widget-storage.js';
+import { summarizeKeys } from '../../../apiserver/storage/key-summary.ts';
+import { openWidgets } from './widget-storage.ts';
 
 it('summarizeKeys groups the keys of both layouts by resource, and finds the five largest', async () => {
   const values = {

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { decodeContinue, encodeContinue } from '../../../apiserver/storage/cache/continue-token.js';
-import { decodeKey, encodeKey, KeyLayout } from '../../../apiserver/storage/keys.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { until } from '../../support/until.js';
+import { decodeContinue, encodeContinue } from '../../../apiserver/storage/cache/continue-token.ts';
+import { decodeKey, encodeKey, KeyLayout } from '../../../apiserver/storage/keys.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { until } from '../../support/until.ts';
 
 const services = {
   scope: 'Namespaced' as const,

@@ -1,17 +1,16 @@
 // Tests writes that start from the watch cache, as they do on an external etcd.
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import { KeyLayout } from '../../../apiserver/storage/keys.js';
-import { createStorage } from '../../../cluster/server/storage-backend/create-storage.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { StoreError } from '../../../store/index.js';
-import { get, put, text } from '../../contracts/operations.js';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import { kinds } from '../../support/objects/kinds.js';
-import { configMap } from '../../support/objects/objects.js';
-import { Memory } from '../../../runtime/memory/memory.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import { KeyLayout } from '../../../apiserver/storage/keys.ts';
+import { createStorage } from '../../../cluster/server/storage-backend/create-storage.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { StoreError } from '../../../store/index.ts';
+import { get, put, text } from '../../contracts/operations.ts';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import { kinds } from '../../support/objects/kinds.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { Memory } from '../../../runtime/memory/memory.ts';
 
 const resources = new ResourceRegistry(builtInResources(kinds));
 const key = '/registry/configmaps/default/a';

@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
 import {
   buildTxn,
   findFailedPreconditions,
   requireUnchanged,
-} from '../../../apiserver/storage/preconditions.js';
-import { opFor, openWidgets, prefix } from './widget-storage.js';
+} from '../../../apiserver/storage/preconditions.ts';
+import { opFor, openWidgets, prefix } from './widget-storage.ts';
 
 it.each([
   ['key', 'an update', false, { 'a/w': { size: 1 } }],

@@ -1,6 +1,5 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { Timeline } from '../../../apiserver/storage/revision-timeline.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { Timeline } from '../../../apiserver/storage/revision-timeline.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 let clock: SteppedClock;
 let timeline: Timeline;

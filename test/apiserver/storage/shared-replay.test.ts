@@ -1,7 +1,6 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { collectGarbage } from '../../support/garbage.js';
-import { until } from '../../support/until.js';
-import { list, openCachedPods, putPod, RemoteClient, watch } from './cache/cached-pods.js';
+import { collectGarbage } from '../../support/garbage.ts';
+import { until } from '../../support/until.ts';
+import { list, openCachedPods, putPod, RemoteClient, watch } from './cache/cached-pods.ts';
 
 /** Writes two pages of changes, of which the history keeps two changes. */
 async function openWithEvictedChanges(options) {

@@ -1,7 +1,6 @@
 // For each way in which a served object can differ from the stored one, the response to a write
 // must equal a later read.
-import { describe, expect, it, jest } from '@jest/globals';
-import { markStale, withStorageKey } from '../../../apiserver/storage/decryption-state.js';
+import { markStale, withStorageKey } from '../../../apiserver/storage/decryption-state.ts';
 import {
   fresh,
   openWidgets,
@@ -10,7 +9,7 @@ import {
   settle,
   widget,
   widgetResource,
-} from './widget-storage.js';
+} from './widget-storage.ts';
 
 const user = { name: 'ann', groups: [] };
 const rename =

@@ -1,15 +1,14 @@
-import { expect, it } from '@jest/globals';
-import { StoreError } from '../../../store/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { tooLargeVersion } from '../../../apiserver/storage/cache/version-errors.js';
+import { StoreError } from '../../../store/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { tooLargeVersion } from '../../../apiserver/storage/cache/version-errors.ts';
 import {
   NoQuorumError,
   isStoreFull,
   mapStoreErrors,
   toApiError,
   toWriteError,
-} from '../../../apiserver/storage/store-errors.js';
+} from '../../../apiserver/storage/store-errors.ts';
 
 it.each([
   ['timeout', undefined, 504, undefined],

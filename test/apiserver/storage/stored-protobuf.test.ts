@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
-import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
-import { Codec } from '../../../apiserver/storage/codec.js';
+import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.ts';
+import { Codec } from '../../../apiserver/storage/codec.ts';
 import {
   decodeStoredProtobuf,
   isProtobuf,
   protobufToJson,
-} from '../../../apiserver/storage/stored-protobuf.js';
-import { parse } from './widget-storage.js';
+} from '../../../apiserver/storage/stored-protobuf.ts';
+import { parse } from './widget-storage.ts';
 
 /** Encodes an object in its stable version, in an envelope that names `storedVersion`. */
 function stored(object, storedVersion = object.apiVersion) {

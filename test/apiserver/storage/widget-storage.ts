@@ -1,12 +1,12 @@
 // The storage of one small kind over an in-memory store, without the REST layer.
 import { setImmediate } from 'node:timers/promises';
-import { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
-import { KeyLayout } from '../../../apiserver/storage/keys.js';
-import { StorageProvider } from '../../../apiserver/storage/storage-provider.js';
-import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
+import { KeyLayout } from '../../../apiserver/storage/keys.ts';
+import { StorageProvider } from '../../../apiserver/storage/storage-provider.ts';
+import { StoreDecorator } from '../../../apiserver/storage/store-decorator.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 export const prefix = '/registry/widgets/';
 export const fresh = { type: 'fresh' };

@@ -1,14 +1,13 @@
 // A conversion webhook can expand a small stored object to megabytes. Such an object must count as
 // large, so that processing it yields to the event loop.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { StorageVersion } from '../../../apiserver/storage/storage-version.js';
-import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { createWebhookConverter } from '../../../apiserver/webhook-client/conversion-review.js';
-import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
-import { converted, startConverter } from '../../support/mock-servers/converted-hosts.js';
-import type { WebhookServer } from '../../support/mock-servers/webhook-server.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { StorageVersion } from '../../../apiserver/storage/storage-version.ts';
+import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import { createWebhookConverter } from '../../../apiserver/webhook-client/conversion-review.ts';
+import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.ts';
+import { converted, startConverter } from '../../support/mock-servers/converted-hosts.ts';
+import type { WebhookServer } from '../../support/mock-servers/webhook-server.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 const client = new WebhookClient(yieldToEventLoop);
 const services = {

@@ -1,13 +1,12 @@
 // Tests the credentials that the server presents to webhooks, selected by user name from a
 // kubeconfig.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readSettingsText } from '../../../apiserver/apimachinery/settings-text.js';
-import { loadAdmissionKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
-import { start } from '../../support/servers/cluster-in-process.js';
-import { startWebhook } from '../../support/mock-servers/webhook-server.js';
+import { readSettingsText } from '../../../apiserver/apimachinery/settings-text.ts';
+import { loadAdmissionKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.ts';
+import { start } from '../../support/servers/cluster-in-process.ts';
+import { startWebhook } from '../../support/mock-servers/webhook-server.ts';
 
 let tempDir = '';
 beforeAll(() => {

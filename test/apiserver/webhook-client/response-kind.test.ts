@@ -1,6 +1,5 @@
 // Tests how the apiVersion and kind of a webhook response are checked.
-import { expect, it } from '@jest/globals';
-import { checkResponseKind } from '../../../apiserver/webhook-client/response-kind.js';
+import { checkResponseKind } from '../../../apiserver/webhook-client/response-kind.ts';
 
 const kind = 'SubjectAccessReview';
 const expected = { group: 'authorization.k8s.io', version: 'v1', kind };

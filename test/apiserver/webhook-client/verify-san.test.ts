@@ -1,7 +1,6 @@
 // Tests that certificate name verification and its errors match Go's.
-import { expect, it } from '@jest/globals';
 import type { Certificate } from 'node:tls';
-import { verifySan } from '../../../apiserver/webhook-client/verify-san.js';
+import { verifySan } from '../../../apiserver/webhook-client/verify-san.ts';
 
 const subject = { CN: 'hook.ns.svc' } as Certificate; // Safe because no other fields are read.
 

@@ -5,15 +5,14 @@ import { createServer as createTcpServer } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { createServer as createTlsServer } from 'node:tls';
 import { gzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { resolveWebhookEndpoint } from '../../../apiserver/webhook-client/service-resolver.js';
-import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
-import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { serverOf, sibling, team } from '../../support/certificates/ca-hierarchy.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
-import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
+import { resolveWebhookEndpoint } from '../../../apiserver/webhook-client/service-resolver.ts';
+import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.ts';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.ts';
+import { serverOf, sibling, team } from '../../support/certificates/ca-hierarchy.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.ts';
 
 /** Puts AbortSignal.timeout() on a fake clock until the test ends. */
 function controlTimeouts() {

@@ -1,7 +1,7 @@
 // The cost of admission and authorization. Compare these with create-configmap and custom-resource.
-import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
-import { loadCase, type Case, type Scale } from '../case.js';
-import { tokens, type Request } from '../client.js';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.ts';
+import { loadCase, type Case, type Scale } from '../case.ts';
+import { tokens, type Request } from '../client.ts';
 import {
   createConfigMap,
   createWidget,
@@ -9,8 +9,8 @@ import {
   paths,
   post,
   widgetSchema,
-} from '../objects.js';
-import { retry, type Server } from '../server.js';
+} from '../objects.ts';
+import { retry, type Server } from '../server.ts';
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
 const rbacGroup = 'rbac.authorization.k8s.io';

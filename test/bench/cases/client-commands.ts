@@ -3,9 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { median, type Case, type Measurement } from '../case.js';
-import { createPod } from '../objects.js';
-import type { Server, Usage } from '../server.js';
+import { median, type Case, type Measurement } from '../case.ts';
+import { createPod } from '../objects.ts';
+import type { Server, Usage } from '../server.ts';
 
 const podCount = 20;
 const runsPerRound = 5;

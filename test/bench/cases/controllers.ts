@@ -1,9 +1,9 @@
 // The real kube-controller-manager and kube-scheduler create and bind the Pods of Deployments. This
 // load is protobuf, watches and bursts of concurrent requests, on a server that has not warmed up.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Case } from '../case.js';
-import { buildDeployment, paths, post } from '../objects.js';
-import { sum, type Server } from '../server.js';
+import type { Case } from '../case.ts';
+import { buildDeployment, paths, post } from '../objects.ts';
+import { sum, type Server } from '../server.ts';
 
 const nodeCount = 20;
 const replicas = 100;

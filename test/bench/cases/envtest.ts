@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
-import type { Case, Measurement } from '../case.js';
-import { repeat, type Request } from '../client.js';
-import { measureControlPlane, poll, type Programs } from '../envtest-control-plane.js';
-import { Http2Client, type Endpoint } from '../http2-client.js';
-import { group, operatorCrd, operatorObject, pluralOf } from '../operator-crd.js';
-import type { Server, Usage } from '../server.js';
-import { inBuild } from './new-process.js';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.ts';
+import type { Case, Measurement } from '../case.ts';
+import { repeat, type Request } from '../client.ts';
+import { measureControlPlane, poll, type Programs } from '../envtest-control-plane.ts';
+import { Http2Client, type Endpoint } from '../http2-client.ts';
+import { group, operatorCrd, operatorObject, pluralOf } from '../operator-crd.ts';
+import type { Server, Usage } from '../server.ts';
+import { inBuild } from './new-process.ts';
 
 const kinds = ['Training', 'Serving', 'Pipeline', 'Notebook', 'Sweep', 'Batch', 'Stream', 'Query'];
 /** A suite installs more CRDs than it uses. */

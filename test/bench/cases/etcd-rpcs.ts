@@ -1,8 +1,8 @@
 // The CPU time of each RPC of the etcd API, on a store of a usual size and on one ten times as large.
 // etcd 3.4 lacks a few RPCs, which only frontdesk then runs.
-import type { Case, Measurement } from '../case.js';
-import { EtcdLoader } from '../etcd/loader.js';
-import { listRpcJobs } from '../etcd/rpc-jobs.js';
+import type { Case, Measurement } from '../case.ts';
+import { EtcdLoader } from '../etcd/loader.ts';
+import { listRpcJobs } from '../etcd/rpc-jobs.ts';
 
 const clients = 8;
 

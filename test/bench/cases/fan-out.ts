@@ -3,10 +3,10 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { measureLoopDelay, median, type Case, type Measurement } from '../case.js';
-import type { WatchersOptions } from '../fan-out-watchers.js';
-import { Http2Client } from '../http2-client.js';
-import { paths, post } from '../objects.js';
+import { measureLoopDelay, median, type Case, type Measurement } from '../case.ts';
+import type { WatchersOptions } from '../fan-out-watchers.ts';
+import { Http2Client } from '../http2-client.ts';
+import { paths, post } from '../objects.ts';
 
 // The figures of single bursts vary fourfold, so the median of several is reported.
 const phases = [

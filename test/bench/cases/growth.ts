@@ -2,12 +2,12 @@
 // size and at ten times that, and should then cost at most twelve times as much.
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import type { Case, Measurement } from '../case.js';
-import { repeat } from '../client.js';
-import { protobuf } from '../cluster-load.js';
-import { Http2Client } from '../http2-client.js';
-import { createConfigMap, createPod, paths, post } from '../objects.js';
-import type { Server } from '../server.js';
+import type { Case, Measurement } from '../case.ts';
+import { repeat } from '../client.ts';
+import { protobuf } from '../cluster-load.ts';
+import { Http2Client } from '../http2-client.ts';
+import { createConfigMap, createPod, paths, post } from '../objects.ts';
+import type { Server } from '../server.ts';
 
 const format = (count: number): string => count.toLocaleString('en-US');
 

@@ -1,10 +1,10 @@
 // Jobs that read the store's history. Each is measured at two sizes, which shows how its cost grows.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Case, Measurement } from '../case.js';
-import { repeat } from '../client.js';
-import { EtcdLoader } from '../etcd/loader.js';
-import { paths, post } from '../objects.js';
-import { findBin, measureCommand } from './client-commands.js';
+import type { Case, Measurement } from '../case.ts';
+import { repeat } from '../client.ts';
+import { EtcdLoader } from '../etcd/loader.ts';
+import { paths, post } from '../objects.ts';
+import { findBin, measureCommand } from './client-commands.ts';
 
 const format = (count: number): string => count.toLocaleString('en-US');
 const keysPerTxn = 100;

@@ -1,29 +1,29 @@
 // All cases, in the order of the report.
-import type { Case } from '../case.js';
-import { accessControlCases } from './access-control.js';
-import { clientCommands } from './client-commands.js';
-import { controllers } from './controllers.js';
-import { envtest } from './envtest.js';
-import { etcdRpcCases } from './etcd-rpcs.js';
-import { fanOut } from './fan-out.js';
-import { growthCases } from './growth.js';
-import { blame, resumingWatchers } from './history.js';
-import { informer } from './informer.js';
-import { largeClusterCases } from './large-cluster.js';
-import { listScaling, listShapes, reconnect } from './lists-and-watches.js';
-import { lsp } from './lsp.js';
-import { cold, crdMemory, firstPods, memory, start } from './new-server.js';
-import { operator } from './operator.js';
-import { firstCluster, tryObjects, tryPhases } from './new-process.js';
-import { list, watch } from './reads.js';
-import { realObjects } from './real-objects.js';
-import { replicatedCases } from './replicated.js';
-import { etcdCases, requestCases } from './requests.js';
-import { largeSimulation, orderedRollout, simulation, simulationScaling } from './simulation.js';
-import { storeCommandCases } from './store-commands.js';
-import { testController } from './test-controller.js';
-import { tryRepositoryCases } from './try-repository.js';
-import { validateCases } from './validate.js';
+import type { Case } from '../case.ts';
+import { accessControlCases } from './access-control.ts';
+import { clientCommands } from './client-commands.ts';
+import { controllers } from './controllers.ts';
+import { envtest } from './envtest.ts';
+import { etcdRpcCases } from './etcd-rpcs.ts';
+import { fanOut } from './fan-out.ts';
+import { growthCases } from './growth.ts';
+import { blame, resumingWatchers } from './history.ts';
+import { informer } from './informer.ts';
+import { largeClusterCases } from './large-cluster.ts';
+import { listScaling, listShapes, reconnect } from './lists-and-watches.ts';
+import { lsp } from './lsp.ts';
+import { cold, crdMemory, firstPods, memory, start } from './new-server.ts';
+import { operator } from './operator.ts';
+import { firstCluster, tryObjects, tryPhases } from './new-process.ts';
+import { list, watch } from './reads.ts';
+import { realObjects } from './real-objects.ts';
+import { replicatedCases } from './replicated.ts';
+import { etcdCases, requestCases } from './requests.ts';
+import { largeSimulation, orderedRollout, simulation, simulationScaling } from './simulation.ts';
+import { storeCommandCases } from './store-commands.ts';
+import { testController } from './test-controller.ts';
+import { tryRepositoryCases } from './try-repository.ts';
+import { validateCases } from './validate.ts';
 
 export const cases: readonly Case[] = [
   clientCommands,

@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
-import type { Case } from '../case.js';
-import { createPod, paths } from '../objects.js';
-import { inBuild } from './new-process.js';
+import type { Case } from '../case.ts';
+import { createPod, paths } from '../objects.ts';
+import { inBuild } from './new-process.ts';
 
 const scriptsFor = (server) => ({
   'frontdesk/client': `

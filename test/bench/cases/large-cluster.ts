@@ -1,11 +1,11 @@
 // The largest cluster that Kubernetes supports: 5,000 Nodes with 150,000 Pods and 45,000 watches.
 // The server is filled and restarted. Then the controllers connect, and then the nodes.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { measureLoopDelay, median, type Case, type Measurement } from '../case.js';
-import { fill } from '../large-cluster/fill.js';
-import { Load, writeKinds, type Timed } from '../large-cluster/load.js';
-import { Layout } from '../large-cluster/objects.js';
-import { sum, type Server } from '../server.js';
+import { measureLoopDelay, median, type Case, type Measurement } from '../case.ts';
+import { fill } from '../large-cluster/fill.ts';
+import { Load, writeKinds, type Timed } from '../large-cluster/load.ts';
+import { Layout } from '../large-cluster/objects.ts';
+import { sum, type Server } from '../server.ts';
 
 /** Each kubelet has renewed its Lease once after this time. */
 const settleMs = 10_000;

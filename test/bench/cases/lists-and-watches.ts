@@ -1,6 +1,6 @@
 // The lists and watches that real clients send to a large cluster, over HTTP/2.
-import { measureLoopDelay, type Case, type Measurement } from '../case.js';
-import { repeat } from '../client.js';
+import { measureLoopDelay, type Case, type Measurement } from '../case.ts';
+import { repeat } from '../client.ts';
 import {
   acceptAs,
   byLabel,
@@ -9,10 +9,10 @@ import {
   podsPerNode,
   protobuf,
   type Selector,
-} from '../cluster-load.js';
-import { Http2Client } from '../http2-client.js';
-import { createWidget, installCrd, pathOf, widgetSchema } from '../objects.js';
-import { retry, sum, type Server } from '../server.js';
+} from '../cluster-load.ts';
+import { Http2Client } from '../http2-client.ts';
+import { createWidget, installCrd, pathOf, widgetSchema } from '../objects.ts';
+import { retry, sum, type Server } from '../server.ts';
 
 /** One row of the report. */
 interface Shape {

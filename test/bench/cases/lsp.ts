@@ -10,11 +10,11 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { Editor } from '../../cli/lsp/editor.js';
-import { until } from '../../support/until.js';
-import type { Case, Measurement } from '../case.js';
-import { readCpuMs, readRssBytes, type Server } from '../server.js';
-import { inBuild } from './new-process.js';
+import { Editor } from '../../cli/lsp/editor.ts';
+import { until } from '../../support/until.ts';
+import type { Case, Measurement } from '../case.ts';
+import { readCpuMs, readRssBytes, type Server } from '../server.ts';
+import { inBuild } from './new-process.ts';
 
 const warmUpKeystrokes = 10;
 const keystrokes = 40;

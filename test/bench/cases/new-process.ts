@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { deployment, service } from '../../support/objects/workloads.js';
-import type { Case } from '../case.js';
-import { buildDeployment } from '../objects.js';
-import type { Server } from '../server.js';
+import { deployment, service } from '../../support/objects/workloads.ts';
+import type { Case } from '../case.ts';
+import { buildDeployment } from '../objects.ts';
+import type { Server } from '../server.ts';
 
 const reportCpu = `data:text/javascript,process.on('exit', () => {
   const { user, system } = process.cpuUsage();

@@ -1,7 +1,7 @@
 // Startup, memory, and writes to a server that has not warmed up, as in a test suite.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { median, type Case, type Measurement } from '../case.js';
-import type { Request } from '../client.js';
+import { median, type Case, type Measurement } from '../case.ts';
+import type { Request } from '../client.ts';
 import {
   buildDeployment,
   createConfigMap,
@@ -12,7 +12,7 @@ import {
   paths,
   post,
   widgetSchema,
-} from '../objects.js';
+} from '../objects.ts';
 
 export const start: Case = {
   name: 'start',

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import type { Case } from '../case.js';
-import { inBuild } from './new-process.js';
+import type { Case } from '../case.ts';
+import { inBuild } from './new-process.ts';
 
 const controllerOf = (server) => `
   import { createHash } from 'node:crypto';

@@ -1,6 +1,6 @@
 // Lists and watches.
-import type { Case, Measurement } from '../case.js';
-import { createConfigMap, createPod, paths } from '../objects.js';
+import type { Case, Measurement } from '../case.ts';
+import { createConfigMap, createPod, paths } from '../objects.ts';
 
 const listFormats = {
   JSON: 'application/json',

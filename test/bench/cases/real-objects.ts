@@ -1,14 +1,14 @@
 // Objects of the size that clusters hold, with the watchers that a control plane always has, before
 // and after a restart. The clients use HTTP/2 and accept protobuf, as client-go does.
 import { randomBytes, randomUUID } from 'node:crypto';
-import { replicaSet } from '../../support/objects/workloads.js';
-import type { Case, Measurement, Scale } from '../case.js';
-import { repeat } from '../client.js';
-import { acceptAs, ClusterLoad, protobuf } from '../cluster-load.js';
-import { Http2Client } from '../http2-client.js';
-import { post } from '../objects.js';
-import { realPod, runningStatus } from '../real-pod.js';
-import type { Server } from '../server.js';
+import { replicaSet } from '../../support/objects/workloads.ts';
+import type { Case, Measurement, Scale } from '../case.ts';
+import { repeat } from '../client.ts';
+import { acceptAs, ClusterLoad, protobuf } from '../cluster-load.ts';
+import { Http2Client } from '../http2-client.ts';
+import { post } from '../objects.ts';
+import { realPod, runningStatus } from '../real-pod.ts';
+import type { Server } from '../server.ts';
 
 const base = '/api/v1/namespaces/default';
 const podsPerNode = 30;

@@ -1,6 +1,6 @@
 // The duration of a write on three members: frontdesk's own, or etcd's behind one kube-apiserver.
-import type { Case } from '../case.js';
-import { createPod } from '../objects.js';
+import type { Case } from '../case.ts';
+import { createPod } from '../objects.ts';
 
 function replicatedCase(clients: number, countPerServer: number): Case {
   return {

@@ -1,6 +1,6 @@
 // The CPU time of single requests on a warm server.
-import { loadCase, type Case, type LoadOptions, type Scale } from '../case.js';
-import type { Request } from '../client.js';
+import { loadCase, type Case, type LoadOptions, type Scale } from '../case.ts';
+import type { Request } from '../client.ts';
 import {
   buildDeployment,
   createConfigMap,
@@ -9,8 +9,8 @@ import {
   installCrd,
   paths,
   widgetSchema,
-} from '../objects.js';
-import type { Server } from '../server.js';
+} from '../objects.ts';
+import type { Server } from '../server.ts';
 
 const targets = ['frontdesk', 'real', 'bare'] as const;
 

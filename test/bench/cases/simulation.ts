@@ -1,8 +1,8 @@
 // Rollouts on simulated nodes. Each round starts a new server, as a test suite does.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Case, Measurement } from '../case.js';
-import { buildDeployment, buildStatefulSet, paths, post } from '../objects.js';
-import { Server } from '../server.js';
+import type { Case, Measurement } from '../case.ts';
+import { buildDeployment, buildStatefulSet, paths, post } from '../objects.ts';
+import { Server } from '../server.ts';
 
 const format = (count: number): string => count.toLocaleString('en-US');
 

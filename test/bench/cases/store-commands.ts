@@ -1,13 +1,13 @@
 // The commands that read a whole store or a key's history, at a usual size and at ten times that.
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { openBackupProcess } from '../../support/servers/opened-backup.js';
-import type { Case, Measurement } from '../case.js';
-import { repeat } from '../client.js';
-import { EtcdLoader } from '../etcd/loader.js';
-import { realPod, runningStatus } from '../real-pod.js';
-import { readCpuMs, type Server } from '../server.js';
-import { findBin, measureCommand } from './client-commands.js';
+import { openBackupProcess } from '../../support/servers/opened-backup.ts';
+import type { Case, Measurement } from '../case.ts';
+import { repeat } from '../client.ts';
+import { EtcdLoader } from '../etcd/loader.ts';
+import { realPod, runningStatus } from '../real-pod.ts';
+import { readCpuMs, type Server } from '../server.ts';
+import { findBin, measureCommand } from './client-commands.ts';
 
 const podsPerTxn = 20;
 const historyKey = '/registry/pods/default/p0';

@@ -2,14 +2,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { scenarioFromSamples } from '../../../checkers/test-controller/input/read-scenario.js';
-import { readSample } from '../../../checkers/test-controller/input/samples.js';
-import { Run } from '../../../checkers/test-controller/run/run.js';
-import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { exampleOperatorArguments } from '../../checkers/test-controller/example-operator.js';
-import { root, sweepReport } from '../../checkers/test-controller/sweep.js';
-import { median, type Case } from '../case.js';
+import { scenarioFromSamples } from '../../../checkers/test-controller/input/read-scenario.ts';
+import { readSample } from '../../../checkers/test-controller/input/samples.ts';
+import { Run } from '../../../checkers/test-controller/run/run.ts';
+import { loadSources } from '../../../cluster/server/initial-objects/manifests.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { exampleOperatorArguments } from '../../checkers/test-controller/example-operator.ts';
+import { root, sweepReport } from '../../checkers/test-controller/sweep.ts';
+import { median, type Case } from '../case.ts';
 
 /** Times what a run does besides waiting for the controller: set-up, steps, snapshots and shutdown. */
 async function measureOverheadMs(directory: string, count: number): Promise<number> {

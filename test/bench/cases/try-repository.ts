@@ -5,10 +5,10 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { fallBackOnError } from '../../../checkers/fall-back-on-error.js';
-import type { Case } from '../case.js';
-import type { Server } from '../server.js';
-import { inBuild, runNode } from './new-process.js';
+import { fallBackOnError } from '../../../checkers/fall-back-on-error.ts';
+import type { Case } from '../case.ts';
+import type { Server } from '../server.ts';
+import { inBuild, runNode } from './new-process.ts';
 
 const sampleIntervalMs = 200;
 

@@ -13,15 +13,15 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, delimiter, dirname, join, sep } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { listYamlFiles } from '../../../checkers/repository/files/find-files.js';
-import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.js';
-import { isKustomizationFile } from '../../../checkers/repository/kustomize/program.js';
-import { findRepositoryRoot } from '../../../checkers/repository/files/root.js';
-import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import type { Case, Measurement } from '../case.js';
-import { inBuild } from './new-process.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
+import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.ts';
+import { listYamlFiles } from '../../../checkers/repository/files/find-files.ts';
+import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.ts';
+import { isKustomizationFile } from '../../../checkers/repository/kustomize/program.ts';
+import { findRepositoryRoot } from '../../../checkers/repository/files/root.ts';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.ts';
+import type { Case, Measurement } from '../case.ts';
+import { inBuild } from './new-process.ts';
 
 function requireVariable(name: string): string {
   const value = process.env[name];

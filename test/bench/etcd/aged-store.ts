@@ -1,11 +1,11 @@
 // Compares small writes on a fragmented store with those on a new store that has the same content.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '../../store-simulation/random.js';
-import { EtcdProcess } from '../../support/programs/etcd-process.js';
-import { formatTable } from '../report.js';
-import { readCpuMs } from '../server.js';
-import { EtcdLoader } from './loader.js';
+import { Random } from '../../store-simulation/random.ts';
+import { EtcdProcess } from '../../support/programs/etcd-process.ts';
+import { formatTable } from '../report.ts';
+import { readCpuMs } from '../server.ts';
+import { EtcdLoader } from './loader.ts';
 
 const filledBytes = 400e6;
 /** From a Lease to a Helm release. A value has between half of such a size and all of it. */

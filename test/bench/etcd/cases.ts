@@ -1,8 +1,8 @@
 // The etcd benchmark cases. Each yields one number per server or cluster, so that two
 // implementations can be compared.
 import { Buffer } from 'node:buffer';
-import { median } from '../case.js';
-import { EtcdLoader } from './loader.js';
+import { median } from '../case.ts';
+import { EtcdLoader } from './loader.ts';
 
 export interface Case {
   readonly name: string;

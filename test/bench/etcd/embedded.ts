@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openMember, type Member } from '../../../store/index.js';
+import { openMember, type Member } from '../../../store/index.ts';
 
 const value = Buffer.alloc(1024, 'v');
 const line = (name: string, result: string): string => `${name.padEnd(60)} ${result}`;

@@ -1,9 +1,9 @@
 // A minimal gRPC client on node:http2. Every server is measured with it, and its own overhead is
 // small compared with what it measures.
 import http2, { type ClientHttp2Session } from 'node:http2';
-import { methodType, type PartialMessage } from '../../../store/etcd-server/codec.js';
-import type { Methods } from '../../../store/etcd-server/messages.js';
-import { methods } from '../../../store/etcd-server/rpc.js';
+import { methodType, type PartialMessage } from '../../../store/etcd-server/codec.ts';
+import type { Methods } from '../../../store/etcd-server/messages.ts';
+import { methods } from '../../../store/etcd-server/rpc.ts';
 
 const clientsPerConnection = 10;
 const frameHeaderBytes = 5;

@@ -9,11 +9,11 @@ import {
   frontdeskEtcd,
   EtcdProcess,
   startEtcdCluster,
-} from '../../support/programs/etcd-process.js';
-import { median } from '../case.js';
-import { compareAgedStores } from './aged-store.js';
-import { cases, clusterCases, type Case } from './cases.js';
-import { durablePuts, growth } from './embedded.js';
+} from '../../support/programs/etcd-process.ts';
+import { median } from '../case.ts';
+import { compareAgedStores } from './aged-store.ts';
+import { cases, clusterCases, type Case } from './cases.ts';
+import { durablePuts, growth } from './embedded.ts';
 
 // `--xl` runs only `etcdctl check perf --load=xl`, and `--perf` adds the three smaller loads.
 // `--cluster` runs only the cases with three members. `--rounds COUNT` reports the median of each case.

@@ -2,7 +2,7 @@
 // stored. For every 100 keys, there are ten leases, a user, a role and a client that waits for a lock.
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import type { EtcdLoader } from './loader.js';
+import type { EtcdLoader } from './loader.ts';
 
 export interface RpcJob {
   readonly label: string;

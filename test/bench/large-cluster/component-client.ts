@@ -7,7 +7,7 @@ import {
   type OutgoingHttpHeaders,
 } from 'node:http2';
 import { createSecureContext } from 'node:tls';
-import { protobuf } from '../cluster-load.js';
+import { protobuf } from '../cluster-load.ts';
 
 /** The rest of a body is read but not kept, because a list of all Pods has hundreds of megabytes. */
 const maxKeptBytes = 4 * 2 ** 20;

@@ -1,10 +1,10 @@
 // Creates the objects and the users of a large cluster on a new server.
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repeat, tokens } from '../client.js';
-import type { Server } from '../server.js';
-import { ComponentClient, type ResponseError } from './component-client.js';
-import * as objects from './objects.js';
+import { repeat, tokens } from '../client.ts';
+import type { Server } from '../server.ts';
+import { ComponentClient, type ResponseError } from './component-client.ts';
+import * as objects from './objects.ts';
 
 export const proxyToken = 'proxy';
 

@@ -1,11 +1,11 @@
 // The clients of a large cluster: a kubelet and a kube-proxy for each node, the controller manager,
 // the scheduler and a few users. Requests start at fixed rates, however slowly the server responds.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { repeat, tokens } from '../client.js';
-import { acceptAs } from '../cluster-load.js';
-import type { Server } from '../server.js';
-import { acceptJson, ComponentClient, type ResponseError } from './component-client.js';
-import { proxyToken } from './fill.js';
+import { repeat, tokens } from '../client.ts';
+import { acceptAs } from '../cluster-load.ts';
+import type { Server } from '../server.ts';
+import { acceptJson, ComponentClient, type ResponseError } from './component-client.ts';
+import { proxyToken } from './fill.ts';
 import {
   buildPod,
   buildRunningStatus,
@@ -16,7 +16,7 @@ import {
   sliceCount,
   slicesPath,
   type Layout,
-} from './objects.js';
+} from './objects.ts';
 
 export const writeKinds = [
   'heartbeat',

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ApiClient } from '../../support/clients/api-client.js';
+import type { ApiClient } from '../../support/clients/api-client.ts';
 
 const upload =
   'POST /api/v1/namespaces/default/configmaps?timeout=1s HTTP/1.1\r\nHost: localhost\r\n' +

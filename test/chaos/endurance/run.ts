@@ -1,14 +1,14 @@
 // The schedule of an endurance run: a light, steady load on whole API servers, and a kill every few
 // minutes. One member is never killed, and its memory, descriptors and files must level off.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '../../store-simulation/random.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { runCommand } from '../../support/servers/server-process.js';
-import type { Members } from '../members.js';
-import { poll } from '../paused-controllers.js';
-import { abandonBackup, abandonRequest } from './abandoned-requests.js';
-import { sampleUsage, summarizeThirds, type Usage } from './usage.js';
-import { Workload } from './workload.js';
+import type { Random } from '../../store-simulation/random.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { runCommand } from '../../support/servers/server-process.ts';
+import type { Members } from '../members.ts';
+import { poll } from '../paused-controllers.ts';
+import { abandonBackup, abandonRequest } from './abandoned-requests.ts';
+import { sampleUsage, summarizeThirds, type Usage } from './usage.ts';
+import { Workload } from './workload.ts';
 
 const survivor = 0;
 const killIntervalMs = 150_000;

@@ -1,8 +1,8 @@
 // Samples what a member holds, and decides whether that levels off.
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../support/until.js';
-import type { Members } from '../members.js';
+import { until } from '../../support/until.ts';
+import type { Members } from '../members.ts';
 
 /** The last third of a run may exceed the second by this factor. The first fills the caches. */
 const maxGrowth = 1.1;

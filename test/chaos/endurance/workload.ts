@@ -2,11 +2,11 @@
 // constant, so whatever keeps growing in a member is a leak.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { realPod, runningStatus } from '../../bench/real-pod.js';
-import type { Random } from '../../store-simulation/random.js';
-import type { ApiClient } from '../../support/clients/api-client.js';
-import { configMap, crd, namespace } from '../../support/objects/objects.js';
-import { replicaSet } from '../../support/objects/workloads.js';
+import { realPod, runningStatus } from '../../bench/real-pod.ts';
+import type { Random } from '../../store-simulation/random.ts';
+import type { ApiClient } from '../../support/clients/api-client.ts';
+import { configMap, crd, namespace } from '../../support/objects/objects.ts';
+import { replicaSet } from '../../support/objects/workloads.ts';
 
 const namespaces = '/api/v1/namespaces';
 const core = `${namespaces}/default`;

@@ -1,8 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCheckedCluster } from '../../../checkers/live/checked-cluster.js';
-import { standInCrd } from '../../../checkers/live/unknown-kinds.js';
-import { until } from '../../support/until.js';
-import { deployment, service } from '../../support/objects/workloads.js';
+import { startCheckedCluster } from '../../../checkers/live/checked-cluster.ts';
+import { standInCrd } from '../../../checkers/live/unknown-kinds.ts';
+import { until } from '../../support/until.ts';
+import { deployment, service } from '../../support/objects/workloads.ts';
 
 let cluster, client, recorder;
 beforeAll(async () => {

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { readSentFields } from '../../../checkers/live/request-body.js';
+import { readSentFields } from '../../../checkers/live/request-body.ts';
 
 it('readSentFields unescapes the path of a JSON patch', () => {
   const value = [{ op: 'add', path: '/metadata/labels/app.kubernetes.io~1name', value: 'web' }];

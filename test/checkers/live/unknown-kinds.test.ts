@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { findUnknownKinds, standInCrd } from '../../../checkers/live/unknown-kinds.js';
+import { findUnknownKinds, standInCrd } from '../../../checkers/live/unknown-kinds.ts';
 
 const served = [
   { group: '', kind: 'Service' },

@@ -1,7 +1,7 @@
 // A repository with files beside it and in `.git`, which no checker may read.
 import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { useFiles } from '../../support/use-files.js';
+import { useFiles } from '../../support/use-files.ts';
 
 /** The directories that are not part of the work tree, relative to its root. */
 export const privateDirectories = ['../outside', '.git'];

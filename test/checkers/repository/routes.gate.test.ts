@@ -2,12 +2,11 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { describe, expect, it } from '@jest/globals';
-import { tryInstall } from '../../../checkers/index.js';
-import { runCli } from '../../cli/in-process.js';
-import { useFiles } from '../../support/use-files.js';
-import { putProgramsOnPath } from '../try/programs-on-path.js';
-import { validate } from '../validate/check.js';
+import { tryInstall } from '../../../checkers/index.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { putProgramsOnPath } from '../try/programs-on-path.ts';
+import { validate } from '../validate/check.ts';
 
 putProgramsOnPath();
 

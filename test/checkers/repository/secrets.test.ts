@@ -1,12 +1,11 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   hideSecrets,
   hideSecretsInError,
-} from '../../../checkers/repository/secrets/hide-secrets.js';
-import { KnownSecrets } from '../../../checkers/repository/secrets/known-secrets.js';
-import { parseFields } from '../../../checkers/repository/files/source-files.js';
-import { useFiles } from '../../support/use-files.js';
-import { validate } from '../validate/check.js';
+} from '../../../checkers/repository/secrets/hide-secrets.ts';
+import { KnownSecrets } from '../../../checkers/repository/secrets/known-secrets.ts';
+import { parseFields } from '../../../checkers/repository/files/source-files.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { validate } from '../validate/check.ts';
 
 function withInput(value: string): KnownSecrets {
   const secrets = new KnownSecrets('<hidden>');

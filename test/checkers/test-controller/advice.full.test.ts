@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { writeFiles } from '../../support/mock-servers/backend-server.js';
-import { describeWithPodNetwork } from '../../support/programs/describe-with-pod-network.js';
-import { Kubectl } from '../../support/programs/kubectl.js';
-import { startSweep, sweepReport } from './sweep.js';
+import { writeFiles } from '../../support/mock-servers/backend-server.ts';
+import { describeWithPodNetwork } from '../../support/programs/describe-with-pod-network.ts';
+import { Kubectl } from '../../support/programs/kubectl.ts';
+import { startSweep, sweepReport } from './sweep.ts';
 
 const timeoutMs = 180_000;
 const clean = ['--replay=clean', '--parallel=3', '--quiet-period=1s'];

@@ -1,8 +1,7 @@
 // The faults and checks that --faults all adds, and what the report says about a sweep.
-import { describe, expect, it } from '@jest/globals';
-import { testController } from '../../../checkers/index.js';
-import { choicesAddedBy } from '../../../checkers/test-controller/faults/catalog.js';
-import { inputs, startSweep, sweepReport } from './sweep.js';
+import { testController } from '../../../checkers/index.ts';
+import { choicesAddedBy } from '../../../checkers/test-controller/faults/catalog.ts';
+import { inputs, startSweep, sweepReport } from './sweep.ts';
 
 const timeoutMs = 600_000;
 

@@ -1,7 +1,7 @@
 // The sweep of docs/examples/operator, for its test and its benchmark.
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { root } from './sweep.js';
+import { root } from './sweep.ts';
 
 const example = join(root, 'docs/examples/operator');
 

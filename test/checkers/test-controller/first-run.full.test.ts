@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { startSweep } from './sweep.js';
+import { startSweep } from './sweep.ts';
 
 const timeoutMs = 180_000;
 const args = ['-f', 'crd.yaml', '--sample=small.yaml', '--replay=clean', '--parallel=3'];

@@ -4,9 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, expect, it } from '@jest/globals';
-import { sweepReport } from './sweep.js';
-import { describeNeeding } from '../../support/needing.js';
+import { sweepReport } from './sweep.ts';
+import { describeNeeding } from '../../support/needing.ts';
 
 const hasPython = spawnSync('python3', ['-c', 'import ensurepip, venv']).status === 0;
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-kopf-'));

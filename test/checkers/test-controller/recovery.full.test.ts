@@ -1,6 +1,5 @@
 // Tests the verdicts that follow a long wait, and the ways in which a sweep avoids such waits.
-import { describe, expect, it } from '@jest/globals';
-import { startSweep, sweepReport } from './sweep.js';
+import { startSweep, sweepReport } from './sweep.ts';
 
 const timeoutMs = 600_000;
 

@@ -1,8 +1,7 @@
 // Sweeps of controllers that print the value of a Secret.
-import { expect, it } from '@jest/globals';
-import { testController } from '../../../checkers/index.js';
-import { formatters } from '../../../cli/test-controller/report.js';
-import { inputs, startSweep } from './sweep.js';
+import { testController } from '../../../checkers/index.ts';
+import { formatters } from '../../../cli/test-controller/report.ts';
+import { inputs, startSweep } from './sweep.ts';
 
 const timeoutMs = 600_000;
 const password = 'correct-horse-battery';

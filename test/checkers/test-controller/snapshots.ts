@@ -1,6 +1,6 @@
 // Builds the snapshots of runs without a cluster.
 import { randomUUID } from 'node:crypto';
-import { Expectation } from '../../../checkers/test-controller/compare/expectation.js';
+import { Expectation } from '../../../checkers/test-controller/compare/expectation.ts';
 
 export const nowMs = Date.parse('2026-06-01T12:00:00Z');
 

@@ -1,8 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { writeFiles } from '../../support/mock-servers/backend-server.js';
-import { until } from '../../support/until.js';
-import { startSweep, sweepReport } from './sweep.js';
+import { writeFiles } from '../../support/mock-servers/backend-server.ts';
+import { until } from '../../support/until.ts';
+import { startSweep, sweepReport } from './sweep.ts';
 
 const sample = ['-f', 'crd.yaml', '--sample=small.yaml'];
 

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { program } from '../../support/program.js';
+import { program } from '../../support/program.ts';
 
 export const root = fileURLToPath(new URL('../../../../', import.meta.url));
 export const inputs = `${root}test/checkers/test-controller/inputs`;

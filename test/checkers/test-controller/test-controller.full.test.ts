@@ -3,12 +3,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { Kubectl } from '../../support/programs/kubectl.js';
-import { program } from '../../support/program.js';
-import { until } from '../../support/until.js';
-import { exampleOperatorArguments } from './example-operator.js';
-import { inputs, startSweep, sweepReport } from './sweep.js';
+import { Kubectl } from '../../support/programs/kubectl.ts';
+import { program } from '../../support/program.ts';
+import { until } from '../../support/until.ts';
+import { exampleOperatorArguments } from './example-operator.ts';
+import { inputs, startSweep, sweepReport } from './sweep.ts';
 
 const timeoutMs = 600_000;
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-sweep-'));

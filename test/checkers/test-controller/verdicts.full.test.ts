@@ -2,8 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { startSweep, sweepReport } from './sweep.js';
+import { startSweep, sweepReport } from './sweep.ts';
 
 const timeoutMs = 600_000;
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-verdicts-'));

@@ -1,15 +1,14 @@
 // Each assumption has a true case, which becomes a note, and a nearby mistake, which stays a finding.
-import { describe, expect, it } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { objectRunContext } from '../../../checkers/try/phases/check-installed.js';
-import { ignorableNames } from '../../../checkers/try/rules/all-rules.js';
-import { applyRules, checkObjects } from '../../../checkers/try/rules/apply-rules.js';
-import { isPinnedToOneNode } from '../../../checkers/try/rules/later-phases/rollout-stuck.js';
-import { objectAlreadyExists } from '../../../checkers/try/rules/shared/absence-assumptions.js';
-import { parseIgnorePattern } from '../../../checkers/try/rules/shared/ignore-pattern.js';
-import { findRejectedWrites } from '../../../checkers/try/snapshot/rejected-writes.js';
-import { judge } from '../../../checkers/try/trial/verdict.js';
-import { buildNode } from '../../../simulation/nodes.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { objectRunContext } from '../../../checkers/try/phases/check-installed.ts';
+import { ignorableNames } from '../../../checkers/try/rules/all-rules.ts';
+import { applyRules, checkObjects } from '../../../checkers/try/rules/apply-rules.ts';
+import { isPinnedToOneNode } from '../../../checkers/try/rules/later-phases/rollout-stuck.ts';
+import { objectAlreadyExists } from '../../../checkers/try/rules/shared/absence-assumptions.ts';
+import { parseIgnorePattern } from '../../../checkers/try/rules/shared/ignore-pattern.ts';
+import { findRejectedWrites } from '../../../checkers/try/snapshot/rejected-writes.ts';
+import { judge } from '../../../checkers/try/trial/verdict.ts';
+import { buildNode } from '../../../simulation/nodes.ts';
 import {
   autoscaler,
   claim,
@@ -17,8 +16,8 @@ import {
   job,
   service,
   statefulSet,
-} from '../../support/objects/workloads.js';
-import { snapshotOf } from './fake-snapshot.js';
+} from '../../support/objects/workloads.ts';
+import { snapshotOf } from './fake-snapshot.ts';
 import {
   account,
   accountWith,
@@ -32,7 +31,7 @@ import {
   object,
   secret,
   usesSecret,
-} from './objects.js';
+} from './objects.ts';
 
 const byCluster = { by: { user: 'system:apiserver' } };
 const resource = (group, kind, name, spec = {}) => object(`${group}/v1`, kind)(name, { spec });

@@ -1,11 +1,10 @@
 // Tests what `try` checks only for a chart: its capabilities, and other ways to install and upgrade it.
-import { describe, expect, it } from '@jest/globals';
-import { tryInstall } from '../../../checkers/index.js';
-import { runCli } from '../../cli/in-process.js';
-import { cronJob, job, service } from '../../support/objects/workloads.js';
-import { account, app, configMap, crd, object, secret, usesSecret } from './objects.js';
-import { putProgramsOnPath } from './programs-on-path.js';
-import { fixture, runTry, write, writeFiles } from './run-try.js';
+import { tryInstall } from '../../../checkers/index.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { cronJob, job, service } from '../../support/objects/workloads.ts';
+import { account, app, configMap, crd, object, secret, usesSecret } from './objects.ts';
+import { putProgramsOnPath } from './programs-on-path.ts';
+import { fixture, runTry, write, writeFiles } from './run-try.ts';
 
 putProgramsOnPath();
 

@@ -1,6 +1,5 @@
 // Each test applies mistakes together with correct look-alikes, and expects exactly the mistakes.
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
 import {
   autoscaler,
   claim,
@@ -13,7 +12,7 @@ import {
   service,
   statefulSet,
   volume,
-} from '../../support/objects/workloads.js';
+} from '../../support/objects/workloads.ts';
 import {
   account,
   accountWith,
@@ -30,8 +29,8 @@ import {
   secret,
   template,
   usesSecret,
-} from './objects.js';
-import { runTry, write, writeFiles } from './run-try.js';
+} from './objects.ts';
+import { runTry, write, writeFiles } from './run-try.ts';
 
 async function findingsOf(...objects) {
   const { errors, lines } = await runTry('-f', write(...objects.flat()));

@@ -1,6 +1,6 @@
 // Builds a Snapshot without a server, so that the verdicts can be tested as pure functions.
-import { groupKindOf } from '../../../checkers/group-kind.js';
-import { Snapshot } from '../../../checkers/try/snapshot/snapshot.js';
+import { groupKindOf } from '../../../checkers/group-kind.ts';
+import { Snapshot } from '../../../checkers/try/snapshot/snapshot.ts';
 
 const clusterScoped = /^(Cluster[A-Z]|Node$|Namespace$|PersistentVolume$)|(Class|Configuration)$/;
 

@@ -1,7 +1,6 @@
 // Tests that `try` follows Flux and Argo CD objects, with the real Helm and kustomize.
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../cli/in-process.js';
-import { service } from '../../support/objects/workloads.js';
+import { runCli } from '../../cli/in-process.ts';
+import { service } from '../../support/objects/workloads.ts';
 import {
   application,
   gitRepository,
@@ -12,11 +11,11 @@ import {
   sourceRef,
   url,
   withSpec,
-} from './gitops/flux-objects.js';
-import { app, configMap, crd, object, usesSecret } from './objects.js';
-import { putProgramsOnPath } from './programs-on-path.js';
-import { chartFile, enterRepository } from './repository-files.js';
-import { fixture, runTry, writeFiles } from './run-try.js';
+} from './gitops/flux-objects.ts';
+import { app, configMap, crd, object, usesSecret } from './objects.ts';
+import { putProgramsOnPath } from './programs-on-path.ts';
+import { chartFile, enterRepository } from './repository-files.ts';
+import { fixture, runTry, writeFiles } from './run-try.ts';
 
 putProgramsOnPath();
 

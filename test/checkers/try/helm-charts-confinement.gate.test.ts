@@ -1,8 +1,7 @@
 import { existsSync, symlinkSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { chart, enterRepository, writeFiles } from './cases/test-repository.js';
-import { install, kustomization } from './helm-charts-project.js';
-import { putProgramsOnPath } from './programs-on-path.js';
+import { chart, enterRepository, writeFiles } from './cases/test-repository.ts';
+import { install, kustomization } from './helm-charts-project.ts';
+import { putProgramsOnPath } from './programs-on-path.ts';
 
 putProgramsOnPath();
 

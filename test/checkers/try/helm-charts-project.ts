@@ -1,5 +1,5 @@
 // A project whose kustomization, in app/, has one entry of helmCharts.
-import { runTry } from './run-try.js';
+import { runTry } from './run-try.ts';
 
 export const kustomization = (entry: object, fields: object = {}) => ({
   'app/kustomization.yaml': {

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { cacheChart, refusingRepository } from './downloads/cached-chart.js';
-import { url } from './gitops/flux-objects.js';
-import { install, kustomization } from './helm-charts-project.js';
-import { object } from './objects.js';
-import { putProgramsOnPath } from './programs-on-path.js';
+import { cacheChart, refusingRepository } from './downloads/cached-chart.ts';
+import { url } from './gitops/flux-objects.ts';
+import { install, kustomization } from './helm-charts-project.ts';
+import { object } from './objects.ts';
+import { putProgramsOnPath } from './programs-on-path.ts';
 import {
   chart,
   commit,
@@ -11,8 +10,8 @@ import {
   enterRepository,
   git,
   writeFiles,
-} from './cases/test-repository.js';
-import { runTry } from './run-try.js';
+} from './cases/test-repository.ts';
+import { runTry } from './run-try.ts';
 
 putProgramsOnPath();
 

@@ -1,10 +1,9 @@
 // Tests the annotation `frontdesk.test/ignore`.
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../cli/in-process.js';
-import { job } from '../../support/objects/workloads.js';
-import { app, object, secret, usesSecret } from './objects.js';
-import { putProgramsOnPath } from './programs-on-path.js';
-import { runTry, write, writeFiles } from './run-try.js';
+import { runCli } from '../../cli/in-process.ts';
+import { job } from '../../support/objects/workloads.ts';
+import { app, object, secret, usesSecret } from './objects.ts';
+import { putProgramsOnPath } from './programs-on-path.ts';
+import { runTry, write, writeFiles } from './run-try.ts';
 
 putProgramsOnPath();
 

@@ -1,8 +1,7 @@
 // Tests `frontdesk try` with the user's own Helm and kubectl commands.
-import { describe, expect, it } from '@jest/globals';
-import { findProgram } from '../../support/programs/kubectl.js';
-import { deployment, job } from '../../support/objects/workloads.js';
-import { fixture, runTry, write, writeFiles } from './run-try.js';
+import { findProgram } from '../../support/programs/kubectl.ts';
+import { deployment, job } from '../../support/objects/workloads.ts';
+import { fixture, runTry, write, writeFiles } from './run-try.ts';
 
 const startingWith = (...texts) => texts.map((text) => expect.stringContaining(text));
 

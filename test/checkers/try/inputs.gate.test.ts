@@ -1,6 +1,5 @@
 // Tests `frontdesk try` with one ordinary mistake per file.
-import { describe, expect, it } from '@jest/globals';
-import { fixture, runTry } from './run-try.js';
+import { fixture, runTry } from './run-try.ts';
 
 const unready = (reason) => `workload-not-ready Deployment/web: 0/1 ready; ${reason}`;
 const startingWith = (...texts) => texts.map((text) => expect.stringContaining(text));

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { runCli } from '../../cli/in-process.js';
-import { useFiles } from '../../support/use-files.js';
-import { putProgramsOnPath } from './programs-on-path.js';
+import { runCli } from '../../cli/in-process.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { putProgramsOnPath } from './programs-on-path.ts';
 
 putProgramsOnPath();
 

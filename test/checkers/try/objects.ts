@@ -1,5 +1,5 @@
 // Builders for the objects that the tests of `try` install.
-import { cronJob, deployment, podTemplate } from '../../support/objects/workloads.js';
+import { cronJob, deployment, podTemplate } from '../../support/objects/workloads.ts';
 
 export const object =
   (apiVersion, kind) =>

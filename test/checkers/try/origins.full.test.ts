@@ -1,16 +1,15 @@
 // Tests that findings, notes and errors name their files, with the real Helm and kustomize.
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import type { Origins } from '../../../checkers/try/trial/origins.js';
-import { resolveOptions } from '../../../checkers/try/input/options.js';
-import { runTry as runEngine } from '../../../checkers/try/run.js';
-import { runCli } from '../../cli/in-process.js';
-import { service } from '../../support/objects/workloads.js';
-import { app, configMap, object } from './objects.js';
-import { putProgramsOnPath } from './programs-on-path.js';
-import { chartFile, enterRepository } from './repository-files.js';
-import { runTry } from './run-try.js';
+import type { Origins } from '../../../checkers/try/trial/origins.ts';
+import { resolveOptions } from '../../../checkers/try/input/options.ts';
+import { runTry as runEngine } from '../../../checkers/try/run.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { service } from '../../support/objects/workloads.ts';
+import { app, configMap, object } from './objects.ts';
+import { putProgramsOnPath } from './programs-on-path.ts';
+import { chartFile, enterRepository } from './repository-files.ts';
+import { runTry } from './run-try.ts';
 
 putProgramsOnPath();
 

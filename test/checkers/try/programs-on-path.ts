@@ -3,8 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { afterAll, beforeAll } from '@jest/globals';
-import { findProgram } from '../../support/programs/kubectl.js';
+import { findProgram } from '../../support/programs/kubectl.ts';
 
 /** Registers hooks for the whole test file. */
 export function putProgramsOnPath(): void {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { dump } from 'js-yaml';
-import { onTestFinished } from '../../support/cleanup.js';
+import { onTestFinished } from '../../support/cleanup.ts';
 
 /** A file is given as its text, one object, or a list of YAML documents. Returns the root. */
 export function enterRepository(files: Record<string, string | object>, directory = '.'): string {

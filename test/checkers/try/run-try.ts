@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { onTestFinished } from '../../support/cleanup.js';
-import { runCli } from '../../cli/in-process.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { runCli } from '../../cli/in-process.ts';
 
 export const fixture = (path: string): string =>
   fileURLToPath(new URL(`../../../../test/checkers/try/${path}`, import.meta.url));

@@ -1,14 +1,13 @@
 // Tests which classes and Nodes `try PATH` makes up, and which names stay findings.
-import { describe, expect, it } from '@jest/globals';
 import {
   claim,
   claimTemplate,
   deployment,
   statefulSet,
   volume,
-} from '../../support/objects/workloads.js';
-import { app, object, template } from './objects.js';
-import { fixture, runTry, write } from './run-try.js';
+} from '../../support/objects/workloads.ts';
+import { app, object, template } from './objects.ts';
+import { fixture, runTry, write } from './run-try.ts';
 
 const install = '--phases=install';
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';

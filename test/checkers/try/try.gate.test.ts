@@ -1,16 +1,15 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { tryInstall } from '../../../checkers/index.js';
+import { tryInstall } from '../../../checkers/index.ts';
 
-import { pod } from '../../support/servers/reconcile.js';
-import { useFiles } from '../../support/use-files.js';
-import { until } from '../../support/until.js';
-import { deployment, podTemplate, service } from '../../support/objects/workloads.js';
-import { input, runCli } from '../../cli/in-process.js';
-import { configMap, secret } from './objects.js';
-import { fixture, runTry } from './run-try.js';
+import { pod } from '../../support/servers/reconcile.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { until } from '../../support/until.ts';
+import { deployment, podTemplate, service } from '../../support/objects/workloads.ts';
+import { input, runCli } from '../../cli/in-process.ts';
+import { configMap, secret } from './objects.ts';
+import { fixture, runTry } from './run-try.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-try-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,16 +1,15 @@
 // Tests whole runs on manifests, which need no other program, and the forms of their reports.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../cli/in-process.js';
+import { runCli } from '../../cli/in-process.ts';
 import {
   claim,
   claimTemplate,
   deployment,
   service,
   statefulSet,
-} from '../../support/objects/workloads.js';
-import { helmRelease } from './gitops/flux-objects.js';
+} from '../../support/objects/workloads.ts';
+import { helmRelease } from './gitops/flux-objects.ts';
 import {
   app,
   binding,
@@ -21,8 +20,8 @@ import {
   secret,
   template,
   usesSecret,
-} from './objects.js';
-import { fixture, runTry, write, writeFiles } from './run-try.js';
+} from './objects.ts';
+import { fixture, runTry, write, writeFiles } from './run-try.ts';
 
 const input = (name) => fixture(`inputs/${name}`);
 const upgrade = (from, to, ...flags) => [

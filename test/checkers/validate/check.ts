@@ -1,5 +1,5 @@
 // Runs `validate` in the working directory, for the tests of charts and deliveries.
-import { validateManifests } from '../../../checkers/index.js';
+import { validateManifests } from '../../../checkers/index.ts';
 
 export const validate = (options = {}) =>
   validateManifests({ paths: '.', ignoreMissingSchemas: true, ...options });

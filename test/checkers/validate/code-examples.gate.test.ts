@@ -1,10 +1,9 @@
 import { writeFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { codeExamples } from '../../../checkers/validate/code-examples.js';
-import { diagnosticCodes } from '../../../client/diagnostics/codes.js';
-import { runCli } from '../../cli/in-process.js';
-import { useFiles } from '../../support/use-files.js';
-import { putProgramsOnPath } from '../try/programs-on-path.js';
+import { codeExamples } from '../../../checkers/validate/code-examples.ts';
+import { diagnosticCodes } from '../../../client/diagnostics/codes.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { putProgramsOnPath } from '../try/programs-on-path.ts';
 
 putProgramsOnPath();
 

@@ -1,8 +1,7 @@
 import { renameSync, symlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { FileRoles } from '../../../checkers/validate/file-roles.js';
-import { useFiles } from '../../support/use-files.js';
+import { FileRoles } from '../../../checkers/validate/file-roles.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 it("FileRoles reads a chart's templates, but not through a symbolic link", () => {
   useFiles({

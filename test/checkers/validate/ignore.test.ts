@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { useFiles } from '../../support/use-files.js';
-import { validate } from './check.js';
+import { useFiles } from '../../support/use-files.ts';
+import { validate } from './check.ts';
 
 const service =
   '{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {ports: [{port: 80, a: 1}]}}';

@@ -1,11 +1,10 @@
 // Which files, settings and CRDs a verdict depends on.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { program } from '../../support/program.js';
-import { useFiles } from '../../support/use-files.js';
-import { putProgramsOnPath } from '../try/programs-on-path.js';
-import { check, validate } from './check.js';
+import { program } from '../../support/program.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { putProgramsOnPath } from '../try/programs-on-path.ts';
+import { check, validate } from './check.ts';
 
 putProgramsOnPath();
 

@@ -1,12 +1,11 @@
 import { readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { validateManifests } from '../../../checkers/index.js';
-import { userCacheDir } from '../../../runtime/files/user-cache-dir.js';
-import { runCli } from '../../cli/in-process.js';
-import { startBackend } from '../../support/mock-servers/backend-server.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { useFiles } from '../../support/use-files.js';
+import { validateManifests } from '../../../checkers/index.ts';
+import { userCacheDir } from '../../../runtime/files/user-cache-dir.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { startBackend } from '../../support/mock-servers/backend-server.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const objectOf = (kind, fields = {}) => ({
   apiVersion: 'example.com/v1',

@@ -1,9 +1,8 @@
 import { chmodSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { beforeEach, expect, it } from '@jest/globals';
-import { runCli } from '../../cli/in-process.js';
-import { useFiles } from '../../support/use-files.js';
-import { application, chart, check, validate } from './check.js';
+import { runCli } from '../../cli/in-process.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { application, chart, check, validate } from './check.ts';
 
 beforeEach(() => {
   process.env.PATH = '';

@@ -1,12 +1,11 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { validateManifests } from '../../../checkers/index.js';
-import { validateOptionTable } from '../../../checkers/validate/option-table.js';
-import { expandSchemaLocation } from '../../../checkers/validate/schema-location.js';
-import { runCli } from '../../cli/in-process.js';
-import { useFiles } from '../../support/use-files.js';
+import { validateManifests } from '../../../checkers/index.ts';
+import { validateOptionTable } from '../../../checkers/validate/option-table.ts';
+import { expandSchemaLocation } from '../../../checkers/validate/schema-location.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const configMap = (name, rest = '') =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: prod}\n${rest}`;

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { explainIncompleteInput } from '../../../cli/client/incomplete-input.js';
+import { explainIncompleteInput } from '../../../cli/client/incomplete-input.ts';
 
 const configMap = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 

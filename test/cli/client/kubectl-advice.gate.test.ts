@@ -1,16 +1,15 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { commands } from '../../../cli/command-table.js';
+import { commands } from '../../../cli/command-table.ts';
 import {
   includesFlag,
   kubectlCommands,
   kubectlFlags,
   kubectlOnlyFlags,
-} from '../../../cli/kubectl-names.js';
-import { Kubectl } from '../../support/programs/kubectl.js';
-import { useFiles } from '../../support/use-files.js';
-import { runCli } from '../in-process.js';
+} from '../../../cli/kubectl-names.ts';
+import { Kubectl } from '../../support/programs/kubectl.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { runCli } from '../in-process.ts';
 
 it.each([
   ['top pod web', 'unknown command "top"'],

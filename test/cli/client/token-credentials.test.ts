@@ -1,14 +1,13 @@
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { createServer } from 'node:https';
-import { expect, it } from '@jest/globals';
-import { issueMemberCertificate } from '../../../apiserver/pki/member-certificate.js';
-import { readJoinToken, TokenCredentials } from '../../../cli/client/token-credentials.js';
-import { createJoinToken, parseJoinToken } from '../../../cluster/server/certs/join-token.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { createClusterCa, issueNonMembers } from '../../support/certificates/cluster-ca.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { useFiles } from '../../support/use-files.js';
+import { issueMemberCertificate } from '../../../apiserver/pki/member-certificate.ts';
+import { readJoinToken, TokenCredentials } from '../../../cli/client/token-credentials.ts';
+import { createJoinToken, parseJoinToken } from '../../../cluster/server/certs/join-token.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { createClusterCa, issueNonMembers } from '../../support/certificates/cluster-ca.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const ca = createClusterCa();
 const token = createJoinToken(ca, '127.0.0.1:6443', systemTimeMs());

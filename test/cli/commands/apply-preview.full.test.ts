@@ -1,11 +1,10 @@
 // The previews merge objects in the client, so they must also agree with the real kube-apiserver.
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { describeWithRealCluster, startRealCluster } from '../../client/real-cluster.js';
-import { until } from '../../support/until.js';
-import { runCli } from '../in-process.js';
-import { checkPreviews, previewedKinds, widgetCrd } from './preview-histories.js';
+import { describeWithRealCluster, startRealCluster } from '../../client/real-cluster.ts';
+import { until } from '../../support/until.ts';
+import { runCli } from '../in-process.ts';
+import { checkPreviews, previewedKinds, widgetCrd } from './preview-histories.ts';
 
 describeWithRealCluster('on kube-apiserver', () => {
   let cluster;

@@ -1,8 +1,7 @@
 // `diff` and a server dry run show what the apply then does.
-import { describe, expect, it } from '@jest/globals';
-import { configMap, namespace } from '../../support/objects/objects.js';
-import { useCli } from '../in-process.js';
-import { checkPreviews, previewedKinds, widgetCrd } from './preview-histories.js';
+import { configMap, namespace } from '../../support/objects/objects.ts';
+import { useCli } from '../in-process.ts';
+import { checkPreviews, previewedKinds, widgetCrd } from './preview-histories.ts';
 
 const cli = useCli();
 

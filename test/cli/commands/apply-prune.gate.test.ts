@@ -1,11 +1,10 @@
 // Tests -l, --prune and --force. test/differential/apply.gate.test.ts compares them with kubectl.
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { widgets } from '../../support/servers/cluster-in-process.js';
-import { namespace } from '../../support/objects/objects.js';
-import { until } from '../../support/until.js';
-import { useCli } from '../in-process.js';
+import { widgets } from '../../support/servers/cluster-in-process.ts';
+import { namespace } from '../../support/objects/objects.ts';
+import { until } from '../../support/until.ts';
+import { useCli } from '../in-process.ts';
 
 const cli = useCli();
 

@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { createLocalHost } from '../../../cli/client/local-host.js';
-import { commands } from '../../../cli/command-table.js';
-import { completeArgument, completeSyntax } from '../../../cli/commands/complete-argument.js';
-import { startCluster } from '../../../cluster/index.js';
-import { program } from '../../support/program.js';
+import { createLocalHost } from '../../../cli/client/local-host.ts';
+import { commands } from '../../../cli/command-table.ts';
+import { completeArgument, completeSyntax } from '../../../cli/commands/complete-argument.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { program } from '../../support/program.ts';
 
 const role = (name, namespace = 'default') => ({
   apiVersion: 'rbac.authorization.k8s.io/v1',

@@ -1,7 +1,6 @@
 import { tmpdir } from 'node:os';
-import { expect, it } from '@jest/globals';
-import { Kubectl } from '../../support/programs/kubectl.js';
-import { runCli, useCli } from '../in-process.js';
+import { Kubectl } from '../../support/programs/kubectl.ts';
+import { runCli, useCli } from '../in-process.ts';
 
 const cli = useCli();
 

@@ -1,9 +1,8 @@
-import { expect, it, jest } from '@jest/globals';
-import { ApiClient } from '../../../client/api-client.js';
-import { until } from '../../support/until.js';
-import { useCli } from '../in-process.js';
-import { configMap } from '../../support/objects/objects.js';
-import { onTestFinished } from '../../support/cleanup.js';
+import { ApiClient } from '../../../client/api-client.ts';
+import { until } from '../../support/until.ts';
+import { useCli } from '../in-process.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
 
 const cli = useCli({ objects: [configMap('a'), configMap('b')] });
 const remaining = async (): Promise<string[]> =>

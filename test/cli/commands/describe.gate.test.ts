@@ -1,7 +1,6 @@
 // The layout of describe is frontdesk's own, so it is not compared with kubectl's.
-import { expect, it } from '@jest/globals';
-import { until } from '../../support/until.js';
-import { useCli } from '../in-process.js';
+import { until } from '../../support/until.ts';
+import { useCli } from '../in-process.ts';
 
 const cli = useCli({ simulatedNodes: 1 });
 const run = (line: string) => cli.run(...line.split(' '));

@@ -1,6 +1,5 @@
 // The cases of a client-side diff in which kubectl's output has the last-applied annotation.
-import { expect, it } from '@jest/globals';
-import { useCli } from '../in-process.js';
+import { useCli } from '../in-process.ts';
 
 const cli = useCli();
 const configMap = (data: object) => ({

@@ -1,9 +1,8 @@
 // kubectl-commands.full.test.ts compares the successful edits with kubectl's.
 import { readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { afterEach, expect, it } from '@jest/globals';
-import { configMap } from '../../support/objects/objects.js';
-import { useCli } from '../in-process.js';
+import { configMap } from '../../support/objects/objects.ts';
+import { useCli } from '../in-process.ts';
 
 const cli = useCli({ objects: [{ ...configMap('a'), data: { drink: 'tea', size: 'small' } }] });
 

@@ -2,9 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
-import { Kubectl } from '../../support/programs/kubectl.js';
-import { useCli } from '../in-process.js';
+import { Kubectl } from '../../support/programs/kubectl.ts';
+import { useCli } from '../in-process.ts';
 
 const pod = (name: string, memory: string, labels?: object, spec?: object) => ({
   apiVersion: 'v1',

@@ -1,13 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { clientCommands } from '../../../cli/client-commands.js';
-import { createLocalHost } from '../../../cli/client/local-host.js';
-import { until } from '../../support/until.js';
-import { ServerError } from '../../../client/api-client.js';
-import { RestMapper } from '../../../client/rest-mapper.js';
-import { runCli, useCli } from '../in-process.js';
-import { configMap } from '../../support/objects/objects.js';
+import { clientCommands } from '../../../cli/client-commands.ts';
+import { createLocalHost } from '../../../cli/client/local-host.ts';
+import { until } from '../../support/until.ts';
+import { ServerError } from '../../../client/api-client.ts';
+import { RestMapper } from '../../../client/rest-mapper.ts';
+import { runCli, useCli } from '../in-process.ts';
+import { configMap } from '../../support/objects/objects.ts';
 
 const crd = (kind: string, ...versions: string[]) => ({
   apiVersion: 'apiextensions.k8s.io/v1',

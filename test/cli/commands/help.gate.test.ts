@@ -1,10 +1,9 @@
 // Tests the help and shell completion that are generated from the command and flag tables.
 import { execFile } from 'node:child_process';
-import { describe, expect, it } from '@jest/globals';
-import { commands } from '../../../cli/command-table.js';
-import { describeCommand } from '../../../cli/commands/describe-command.js';
-import { runCommand } from '../../support/servers/server-process.js';
-import { runCli } from '../in-process.js';
+import { commands } from '../../../cli/command-table.ts';
+import { describeCommand } from '../../../cli/commands/describe-command.ts';
+import { runCommand } from '../../support/servers/server-process.ts';
+import { runCli } from '../in-process.ts';
 
 describe('help', () => {
   it('lists every command under a heading', async () => {

@@ -1,11 +1,10 @@
 import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { widgets } from '../../support/servers/cluster-in-process.js';
-import { TestServer } from '../../support/servers/running-server.js';
-import { runCli, useCli } from '../in-process.js';
-import { useFiles } from '../../support/use-files.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { widgets } from '../../support/servers/cluster-in-process.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { runCli, useCli } from '../in-process.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const cli = useCli();
 

@@ -1,7 +1,6 @@
-import { beforeEach, expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { TestServer } from '../../support/servers/running-server.js';
-import { runCli, useCli } from '../in-process.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { runCli, useCli } from '../in-process.ts';
 
 const cli = useCli();
 beforeEach(async () => {

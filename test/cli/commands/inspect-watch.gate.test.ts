@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { changedFields } from '../../../apiserver/apimachinery/json/diff.js';
-import { describeFields } from '../../../cli/commands/inspect-watch.js';
+import { changedFields } from '../../../apiserver/apimachinery/json/diff.ts';
+import { describeFields } from '../../../cli/commands/inspect-watch.ts';
 
 const paths = (before: unknown, after: unknown): string[] =>
   changedFields(before, after, 100).map(({ path }) => path);

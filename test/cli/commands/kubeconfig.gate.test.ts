@@ -1,11 +1,10 @@
 // Tests `frontdesk kubeconfig` for the admin and for other users.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { readClientConfig } from '../../../client/transport/kubeconfig-loader.js';
-import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
-import { TestServer } from '../../support/servers/running-server.js';
-import { runCommand } from '../../support/servers/server-process.js';
+import { readClientConfig } from '../../../client/transport/kubeconfig-loader.ts';
+import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { runCommand } from '../../support/servers/server-process.ts';
 
 let server: TestServer;
 beforeAll(async () => {

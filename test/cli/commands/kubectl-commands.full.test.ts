@@ -1,10 +1,9 @@
 // Compares the commands for scripts and for learning with the real kubectl. The differences that
 // these tests leave out are listed in docs/guides/apply-manifests.md and cli/README.md.
-import { expect, it } from '@jest/globals';
-import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { useCli } from '../in-process.js';
-import { useKubectlComparison } from '../kubectl-comparison.js';
+import { openSelfSigned } from '../../../apiserver/pki/self-signed.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { useCli } from '../in-process.ts';
+import { useKubectlComparison } from '../kubectl-comparison.ts';
 
 const cli = useCli({ simulatedNodes: 1 });
 const compare = useKubectlComparison(cli);

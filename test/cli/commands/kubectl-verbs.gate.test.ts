@@ -1,9 +1,8 @@
 // Compares create, run, scale, label, patch, replace and get --raw with the real kubectl.
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { useCli } from '../in-process.js';
-import { useKubectlComparison } from '../kubectl-comparison.js';
+import { useCli } from '../in-process.ts';
+import { useKubectlComparison } from '../kubectl-comparison.ts';
 
 const cli = useCli();
 const compare = useKubectlComparison(cli);

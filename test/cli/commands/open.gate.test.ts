@@ -5,16 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { crc32, deflateRawSync, gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
-import type { KeySummary } from '../../../apiserver/storage/key-summary.js';
-import { summaryText } from '../../../cli/output/summary-text.js';
-import { openBackup } from '../../../store/index.js';
-import { startStore } from '../../../store/start-store.js';
-import { oldObjects } from '../../support/objects/old-objects.js';
-import { realCluster, writeSnapshot } from '../../support/stores/etcd-snapshot.js';
-import { openBackupProcess } from '../../support/servers/opened-backup.js';
-import { runCommand } from '../../support/servers/server-process.js';
+import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.ts';
+import type { KeySummary } from '../../../apiserver/storage/key-summary.ts';
+import { summaryText } from '../../../cli/output/summary-text.ts';
+import { openBackup } from '../../../store/index.ts';
+import { startStore } from '../../../store/start-store.ts';
+import { oldObjects } from '../../support/objects/old-objects.ts';
+import { realCluster, writeSnapshot } from '../../support/stores/etcd-snapshot.ts';
+import { openBackupProcess } from '../../support/servers/opened-backup.ts';
+import { runCommand } from '../../support/servers/server-process.ts';
 
 const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
 afterAll(() => {

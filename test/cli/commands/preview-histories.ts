@@ -1,9 +1,8 @@
 // Generates histories of one object, and checks before each apply that its previews foretell it.
-import { expect } from '@jest/globals';
 import * as fc from 'fast-check';
-import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
-import { formatValue } from '../../../cli/commands/inspect-format.js';
-import { lastApplied } from '../../client/apply/apply-fixture.js';
+import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.ts';
+import { formatValue } from '../../../cli/commands/inspect-format.ts';
+import { lastApplied } from '../../client/apply/apply-fixture.ts';
 
 const optional = (fields) => fc.record(fields, { requiredKeys: [], noNullPrototype: true });
 const required = (fields) => fc.record(fields, { noNullPrototype: true });

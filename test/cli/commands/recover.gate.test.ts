@@ -1,4 +1,4 @@
-import { itRuns } from '../../docs/run-procedure.js';
+import { itRuns } from '../../docs/run-procedure.ts';
 
 itRuns(
   "recover refuses another default server's snapshot without --force, but never the cluster's own",

@@ -1,10 +1,9 @@
 // How `serve --join` reads the responses of the server that its kubeconfig names.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { expect, it } from '@jest/globals';
-import { createJoinTarget } from '../../../cli/commands/serve-join.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { useFiles } from '../../support/use-files.js';
+import { createJoinTarget } from '../../../cli/commands/serve-join.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 async function targetThatResponds(code: number, body: object) {
   const server = createServer((_request, response) => {

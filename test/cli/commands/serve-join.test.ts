@@ -1,12 +1,11 @@
 import { resolve } from 'node:path';
-import { expect, it, jest } from '@jest/globals';
-import { createJoinTarget } from '../../../cli/commands/serve-join.js';
-import { parseFlags } from '../../../cluster/flags/config.js';
-import { createJoinToken } from '../../../cluster/server/certs/join-token.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { createClusterCa } from '../../support/certificates/cluster-ca.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { useFiles } from '../../support/use-files.js';
+import { createJoinTarget } from '../../../cli/commands/serve-join.ts';
+import { parseFlags } from '../../../cluster/flags/config.ts';
+import { createJoinToken } from '../../../cluster/server/certs/join-token.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { createClusterCa } from '../../support/certificates/cluster-ca.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 /** Resolves to the refusal when member c, whose data was in `formerDir`, joins from `dataDir`. */
 async function prepareJoin(dataDir, formerDir) {

@@ -6,11 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { retryOn, TestNodes } from '../../store/member/test-nodes.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { program, program as main } from '../../support/program.js';
-import { runCommand, ServerProcess } from '../../support/servers/server-process.js';
+import { retryOn, TestNodes } from '../../store/member/test-nodes.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { program, program as main } from '../../support/program.ts';
+import { runCommand, ServerProcess } from '../../support/servers/server-process.ts';
 
 // Simulates a full disk with a 17 MiB file size limit, which a WAL segment (16 MiB) stays under and
 // the backend database exceeds. The process must exit, log the cause and lose no acknowledged

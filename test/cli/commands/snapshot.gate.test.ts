@@ -1,11 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { expect, it } from '@jest/globals';
-import { testCluster } from '../../../cluster/testing/index.js';
-import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
-import { useFiles } from '../../support/use-files.js';
-import { runCli } from '../in-process.js';
+import { testCluster } from '../../../cluster/testing/index.ts';
+import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { runCli } from '../in-process.ts';
 
 const cluster = testCluster();
 const save = (file, kubeconfig = cluster.kubeconfigPath) =>

@@ -1,11 +1,10 @@
 // Tests changes during a wait, and missing controllers. The comparison with kubectl has neither.
 import { readFile, writeFile } from 'node:fs/promises';
-import { expect, it } from '@jest/globals';
-import { Relay } from '../../support/network/relay.js';
-import { until } from '../../support/until.js';
-import { createLocalHost } from '../../../cli/client/local-host.js';
-import { clientCommands } from '../../../cli/client-commands.js';
-import { useCli } from '../in-process.js';
+import { Relay } from '../../support/network/relay.ts';
+import { until } from '../../support/until.ts';
+import { createLocalHost } from '../../../cli/client/local-host.ts';
+import { clientCommands } from '../../../cli/client-commands.ts';
+import { useCli } from '../in-process.ts';
 
 const cli = useCli();
 const run = (line: string) => cli.run(...line.split(' '));

@@ -7,11 +7,10 @@ import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { findProgram } from '../../support/programs/kubectl.js';
-import { program } from '../../support/program.js';
+import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { findProgram } from '../../support/programs/kubectl.ts';
+import { program } from '../../support/program.ts';
 
 let dir = '';
 let assets = '';

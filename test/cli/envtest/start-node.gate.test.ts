@@ -5,10 +5,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startNodeScript } from '../../../cli/envtest/start-node.js';
-import { createCa } from '../../../apiserver/pki/certificates.js';
-import { TestIssuer } from '../../support/mock-servers/issuer.js';
+import { startNodeScript } from '../../../cli/envtest/start-node.ts';
+import { createCa } from '../../../apiserver/pki/certificates.ts';
+import { TestIssuer } from '../../support/mock-servers/issuer.ts';
 
 /** OpenSSL's hashed file name for a certificate with CN=issuer-ca. */
 const hashedName = '312f6b30.0';

@@ -1,8 +1,7 @@
 // Tests how `serve` and `etcd` log the same cluster event.
-import { describe, expect, it } from '@jest/globals';
-import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.js';
-import { clusterLogLine } from '../../../cli/etcd/cluster-log.js';
-import type { ClusterEvent, MemberInfo } from '../../../store/index.js';
+import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.ts';
+import { clusterLogLine } from '../../../cli/etcd/cluster-log.ts';
+import type { ClusterEvent, MemberInfo } from '../../../store/index.ts';
 
 const memberOf = (id: bigint, name: string): MemberInfo => {
   const peerUrls = [`http://${id.toString()}:2380`];

@@ -1,9 +1,8 @@
 // Tests how changes are attributed to field managers in the output of blame and log.
-import { describe, expect, it } from '@jest/globals';
-import { formatBlame } from '../../../cli/history/blame.js';
-import { formatLogEntry } from '../../../cli/history/log.js';
-import { writersOf, type Fields, type KubernetesObject } from '../../../cli/history/managers.js';
-import { updateBlame, initialBlame, type BlameNode } from '../../../cli/history/blame-index.js';
+import { formatBlame } from '../../../cli/history/blame.ts';
+import { formatLogEntry } from '../../../cli/history/log.ts';
+import { writersOf, type Fields, type KubernetesObject } from '../../../cli/history/managers.ts';
+import { updateBlame, initialBlame, type BlameNode } from '../../../cli/history/blame-index.ts';
 
 const managed = (manager: string, time: string, fieldsV1: Fields) => ({
   manager,

@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { UsageError } from '../../../cluster/flags/config.js';
-import { parsePointInTime } from '../../../cli/history/parse-time.js';
+import { UsageError } from '../../../cluster/flags/config.ts';
+import { parsePointInTime } from '../../../cli/history/parse-time.ts';
 
 const now = new Date(2026, 0, 2, 12, 30, 0);
 const timeOf = (text: string): Date | undefined => {

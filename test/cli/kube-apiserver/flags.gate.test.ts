@@ -1,7 +1,6 @@
 // Tests how `frontdesk kube-apiserver` handles upstream flags that it does not implement.
-import { expect, it } from '@jest/globals';
-import { kubeApiserverFlags, readConfig } from '../../../cli/kube-apiserver/flags.js';
-import { describeGroups } from '../../../cluster/flags/parser/help.js';
+import { kubeApiserverFlags, readConfig } from '../../../cli/kube-apiserver/flags.ts';
+import { describeGroups } from '../../../cluster/flags/parser/help.ts';
 
 it.each(['--tls-min-version=VersionTLS12', '--audit-log-mode=blocking', '--profiling=false'])(
   'accepts %s, which matches the built-in behavior',

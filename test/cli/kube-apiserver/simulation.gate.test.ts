@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { readConfig } from '../../../cli/kube-apiserver/flags.js';
+import { readConfig } from '../../../cli/kube-apiserver/flags.ts';
 
 const etcd = '--etcd-servers=http://127.0.0.1:2379';
 

@@ -9,10 +9,10 @@ import {
   StreamMessageWriter,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { validateManifests } from '../../../checkers/index.js';
-import { LanguageServer } from '../../../cli/lsp/language-server.js';
-import { describeDiagnostic } from '../../../client/diagnostics/render.js';
-import { onTestFinished } from '../../support/cleanup.js';
+import { validateManifests } from '../../../checkers/index.ts';
+import { LanguageServer } from '../../../cli/lsp/language-server.ts';
+import { describeDiagnostic } from '../../../client/diagnostics/render.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
 
 export const uriOf = (name) => pathToFileURL(resolve(name)).href;
 const linesOf = (first, last = first) => ({

@@ -1,12 +1,11 @@
 import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync, chmodSync } from 'node:fs';
 import { delimiter, dirname, resolve } from 'node:path';
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { startBackend } from '../../support/mock-servers/backend-server.js';
-import { findProgram } from '../../support/programs/kubectl.js';
-import { until } from '../../support/until.js';
-import { useFiles } from '../../support/use-files.js';
-import { describeShown, describeValidated, Editor, uriOf } from './editor.js';
-import { crd, deployment, misspelled, overlay, widget } from './manifests.js';
+import { startBackend } from '../../support/mock-servers/backend-server.ts';
+import { findProgram } from '../../support/programs/kubectl.ts';
+import { until } from '../../support/until.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { describeShown, describeValidated, Editor, uriOf } from './editor.ts';
+import { crd, deployment, misspelled, overlay, widget } from './manifests.ts';
 
 const originalPath = process.env.PATH;
 beforeEach(async () => {

@@ -2,14 +2,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
-import { chart, edit } from '../../checkers/validate/check.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { program } from '../../support/program.js';
-import { useFiles } from '../../support/use-files.js';
-import { describeShown, describeValidated, Editor } from './editor.js';
-import { crd, misspelled, overlay, widget } from './manifests.js';
+import { putProgramsOnPath } from '../../checkers/try/programs-on-path.ts';
+import { chart, edit } from '../../checkers/validate/check.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { program } from '../../support/program.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { describeShown, describeValidated, Editor } from './editor.ts';
+import { crd, misspelled, overlay, widget } from './manifests.ts';
 
 putProgramsOnPath();
 

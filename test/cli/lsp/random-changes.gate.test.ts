@@ -3,14 +3,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { FileChangeType } from 'vscode-languageserver/node';
-import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
-import { chart, validate } from '../../checkers/validate/check.js';
-import { useFiles } from '../../support/use-files.js';
-import { describeReported, describeShown, Editor, uriOf } from './editor.js';
-import { crd, deployment, fluxKustomization, imagePatch, overlay, widget } from './manifests.js';
+import { putProgramsOnPath } from '../../checkers/try/programs-on-path.ts';
+import { chart, validate } from '../../checkers/validate/check.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { describeReported, describeShown, Editor, uriOf } from './editor.ts';
+import { crd, deployment, fluxKustomization, imagePatch, overlay, widget } from './manifests.ts';
 
 putProgramsOnPath();
 

@@ -1,11 +1,10 @@
 // Edits real manifests at random, and compares what the editor shows with what `validate` prints.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { inputNames, readInput } from '../../client/diagnostics/inputs.js';
-import { useFiles } from '../../support/use-files.js';
-import { describeShown, describeValidated, Editor, uriOf } from './editor.js';
+import { inputNames, readInput } from '../../client/diagnostics/inputs.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { describeShown, describeValidated, Editor, uriOf } from './editor.ts';
 
 const examples = new URL('../../../../manifests/examples/', import.meta.url);
 const manifests = readdirSync(examples, { recursive: true })

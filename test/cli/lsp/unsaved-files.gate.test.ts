@@ -1,12 +1,11 @@
 // The diagnostics of a file that cannot be built, because it is being edited.
-import { describe, expect, it } from '@jest/globals';
 import { dump } from 'js-yaml';
-import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
-import { chart } from '../../checkers/validate/check.js';
-import { readInput } from '../../client/diagnostics/inputs.js';
-import { useFiles } from '../../support/use-files.js';
-import { describeShown, Editor } from './editor.js';
-import { deployment, fluxKustomization, imagePatch, overlay } from './manifests.js';
+import { putProgramsOnPath } from '../../checkers/try/programs-on-path.ts';
+import { chart } from '../../checkers/validate/check.ts';
+import { readInput } from '../../client/diagnostics/inputs.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { describeShown, Editor } from './editor.ts';
+import { deployment, fluxKustomization, imagePatch, overlay } from './manifests.ts';
 
 putProgramsOnPath();
 

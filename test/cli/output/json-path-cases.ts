@@ -1,5 +1,5 @@
 // Generates JSONPath expressions for one object. Most follow its structure, so that they match.
-import { Random } from '../../store-simulation/random.js';
+import { Random } from '../../store-simulation/random.ts';
 
 export const spec = {
   name: 'shop',

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { parseTemplate } from '../../../cli/output/json-path-template.js';
+import { parseTemplate } from '../../../cli/output/json-path-template.ts';
 
 const object = {
   metadata: { name: 'shop', labels: { app: 'x', 'app.kubernetes.io/name': 'web' } },

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { ProgressLine } from '../../../cli/output/progress-line.js';
+import { ProgressLine } from '../../../cli/output/progress-line.ts';
 
 function run(isTTY) {
   process.env.TERM = 'xterm';

@@ -1,8 +1,7 @@
 import { devNull } from 'node:os';
-import { expect, it } from '@jest/globals';
-import { reportFlag } from '../../../cli/output/report-flag.js';
-import { useFiles } from '../../support/use-files.js';
-import { runCli } from '../in-process.js';
+import { reportFlag } from '../../../cli/output/report-flag.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { runCli } from '../in-process.ts';
 
 it.each(['try', 'test-controller'])(
   '%s --report refuses to replace a manifest',

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { formatSarifLog } from '../../../cli/output/sarif.js';
+import { formatSarifLog } from '../../../cli/output/sarif.ts';
 
 const annotationOf = (severity) => ({
   rule: 'a',

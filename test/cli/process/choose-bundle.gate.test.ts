@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { clientCommands } from '../../../cli/client-commands.js';
-import { commands } from '../../../cli/command-table.js';
-import { chooseBundle } from '../../../cli/process/choose-bundle.js';
+import { clientCommands } from '../../../cli/client-commands.ts';
+import { commands } from '../../../cli/command-table.ts';
+import { chooseBundle } from '../../../cli/process/choose-bundle.ts';
 
 it('gives each command its own cache, and exactly the client commands their bundle', () => {
   const names = Object.keys(commands);

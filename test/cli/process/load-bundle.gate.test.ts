@@ -2,9 +2,8 @@ import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { program } from '../../support/program.js';
-import { useCli } from '../in-process.js';
+import { program } from '../../support/program.ts';
+import { useCli } from '../in-process.ts';
 
 const cli = useCli();
 const getNamespace = ['get', 'namespace/default', '-oname'];

@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { expect, it } from '@jest/globals';
-import { areAllRunning, findAncestorPids } from '../../../cli/process/parent-pids.js';
+import { areAllRunning, findAncestorPids } from '../../../cli/process/parent-pids.ts';
 
 it('includes an intermediate shell and the process that started it', async () => {
   // The shell is a child of this process. It forks its command instead of calling exec.

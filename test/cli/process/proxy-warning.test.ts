@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { warnIfProxyIsUnusable } from '../../../cli/process/proxy-warning.js';
+import { warnIfProxyIsUnusable } from '../../../cli/process/proxy-warning.ts';
 
 it.each([
   [{ https_proxy: 'socks5://ann:secret@127.0.0.1:1' }, [/^HTTPS_PROXY is a socks5:[^@]*$/]],

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { parseAcceptRules } from '../../../checkers/test-controller/input/accept-rules.js';
-import { isAccepted } from '../../../checkers/test-controller/model/acceptance.js';
-import { formatReplayCommand } from '../../../checkers/test-controller/report/replay-command.js';
-import { Results } from '../../../checkers/test-controller/report/results.js';
-import { formatters, reportWithoutRuns } from '../../../cli/test-controller/report.js';
+import { parseAcceptRules } from '../../../checkers/test-controller/input/accept-rules.ts';
+import { isAccepted } from '../../../checkers/test-controller/model/acceptance.ts';
+import { formatReplayCommand } from '../../../checkers/test-controller/report/replay-command.ts';
+import { Results } from '../../../checkers/test-controller/report/results.ts';
+import { formatters, reportWithoutRuns } from '../../../cli/test-controller/report.ts';
 
 const textOf = (fields) => formatters.text({ ...reportWithoutRuns(''), ...fields });
 

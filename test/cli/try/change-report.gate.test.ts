@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { emptyReport } from '../../../checkers/try/report/build-report.js';
-import { formatChangeReport } from '../../../cli/try/change-report.js';
+import { emptyReport } from '../../../checkers/try/report/build-report.ts';
+import { formatChangeReport } from '../../../cli/try/change-report.ts';
 
 describe('formatChangeReport', () => {
   it('groups a long list of objects by kind, and keeps a short one in a sentence', () => {

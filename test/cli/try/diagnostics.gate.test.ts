@@ -1,15 +1,14 @@
 // Tests the output of `frontdesk try` for GitHub: SARIF, annotations and the job summary.
 import { readFileSync } from 'node:fs';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Ajv } from 'ajv';
-import { reportOfRefusal } from '../../../checkers/try/report/build-report.js';
-import { defuseCommands, formatGithub } from '../../../cli/try/github.js';
-import { formatJobSummary } from '../../../cli/try/job-summary.js';
-import { formatSarif } from '../../../cli/try/sarif.js';
-import { object } from '../../checkers/try/objects.js';
-import { enterRepository } from '../../checkers/try/repository-files.js';
-import { deployment, service } from '../../support/objects/workloads.js';
-import { input, runCli } from '../in-process.js';
+import { reportOfRefusal } from '../../../checkers/try/report/build-report.ts';
+import { defuseCommands, formatGithub } from '../../../cli/try/github.ts';
+import { formatJobSummary } from '../../../cli/try/job-summary.ts';
+import { formatSarif } from '../../../cli/try/sarif.ts';
+import { object } from '../../checkers/try/objects.ts';
+import { enterRepository } from '../../checkers/try/repository-files.ts';
+import { deployment, service } from '../../support/objects/workloads.ts';
+import { input, runCli } from '../in-process.ts';
 
 /** Validates a log against the schema of OASIS, which NOTICE credits, and returns its results. */
 function readSarif(text: string) {

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { putProgramsOnPath } from '../../checkers/try/programs-on-path.js';
-import { useFiles } from '../../support/use-files.js';
-import { runCli } from '../in-process.js';
+import { putProgramsOnPath } from '../../checkers/try/programs-on-path.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { runCli } from '../in-process.ts';
 
 putProgramsOnPath();
 

@@ -2,11 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { rootCertificates } from 'node:tls';
-import { expect, it } from '@jest/globals';
-import { findProgram } from '../../support/programs/kubectl.js';
-import { program } from '../../support/program.js';
-import { useFiles } from '../../support/use-files.js';
-import { runCli } from '../in-process.js';
+import { findProgram } from '../../support/programs/kubectl.ts';
+import { program } from '../../support/program.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { runCli } from '../in-process.ts';
 
 it('reports what the source does, with certificates, kustomize and a syntax error', async () => {
   process.env.PATH = dirname(await findProgram('kubectl')) + delimiter + process.env.PATH;

@@ -5,16 +5,15 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import { basename, delimiter, dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { validateManifests } from '../../../checkers/index.js';
-import { RenderCache } from '../../../checkers/repository/model/render-cache.js';
-import { buildTree } from '../../../checkers/repository/overlay/build-tree.js';
-import { KnownSecrets } from '../../../checkers/repository/secrets/known-secrets.js';
-import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { findProgram } from '../../support/programs/kubectl.js';
-import { useFiles } from '../../support/use-files.js';
-import { runCli } from '../in-process.js';
+import { validateManifests } from '../../../checkers/index.ts';
+import { RenderCache } from '../../../checkers/repository/model/render-cache.ts';
+import { buildTree } from '../../../checkers/repository/overlay/build-tree.ts';
+import { KnownSecrets } from '../../../checkers/repository/secrets/known-secrets.ts';
+import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { findProgram } from '../../support/programs/kubectl.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { runCli } from '../in-process.ts';
 
 const originalPath = process.env.PATH;
 beforeEach(async () => {

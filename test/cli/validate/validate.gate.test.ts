@@ -1,10 +1,9 @@
 import { symlinkSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { validateManifests } from '../../../checkers/index.js';
-import { deployment } from '../../client/diagnostics/deployment.js';
-import { useFiles } from '../../support/use-files.js';
-import { runCli } from '../in-process.js';
+import { validateManifests } from '../../../checkers/index.ts';
+import { deployment } from '../../client/diagnostics/deployment.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { runCli } from '../in-process.ts';
 
 const invalid = deployment.replace('512Mi', '512MB');
 const inNamespace = deployment.replace('metadata:\n', '$&  namespace: other\n');

@@ -1,10 +1,9 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { inApplyOrder, isEstablished, namesConflictOf } from '../../../client/apply/apply-order.js';
-import { openFixture } from '../../controllers/restart-fixture.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { configMap, namespace } from '../../support/objects/objects.js';
-import { serving, widget, widgetCrd } from '../../support/objects/owners.js';
-import { failWith, openApplyFixture } from './apply-fixture.js';
+import { inApplyOrder, isEstablished, namesConflictOf } from '../../../client/apply/apply-order.ts';
+import { openFixture } from '../../controllers/restart-fixture.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { configMap, namespace } from '../../support/objects/objects.ts';
+import { serving, widget, widgetCrd } from '../../support/objects/owners.ts';
+import { failWith, openApplyFixture } from './apply-fixture.ts';
 
 const crdWith = (spec) => ({ ...widgetCrd, spec: { ...widgetCrd.spec, ...spec } });
 const inShop = configMap('a', {}, { namespace: 'shop' });

@@ -1,11 +1,11 @@
 // Connects an ApiClient to the REST layer without a socket. A test can see and replace each response.
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { apiServer } from '../../../apiserver/apimachinery/user-info.js';
-import { localClient } from '../../../apiserver/rest/local-client.js';
-import { ApiClient } from '../../../client/api-client.js';
-import { Applier } from '../../../client/apply/applier.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { apiServer } from '../../../apiserver/apimachinery/user-info.ts';
+import { localClient } from '../../../apiserver/rest/local-client.ts';
+import { ApiClient } from '../../../client/api-client.ts';
+import { Applier } from '../../../client/apply/applier.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
 
 export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 

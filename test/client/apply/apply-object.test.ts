@@ -1,8 +1,7 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { isTooLargeForClientSideApply, withoutNulls } from '../../../client/apply/apply-object.js';
-import { configMap } from '../../support/objects/objects.js';
-import { service } from '../../support/objects/workloads.js';
-import { failWith, lastApplied, openApplyFixture } from './apply-fixture.js';
+import { isTooLargeForClientSideApply, withoutNulls } from '../../../client/apply/apply-object.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { service } from '../../support/objects/workloads.ts';
+import { failWith, lastApplied, openApplyFixture } from './apply-fixture.ts';
 
 let fixture;
 beforeEach(async () => {

@@ -1,16 +1,15 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { runToCompletion } from '../../../apiserver/apimachinery/incremental.js';
-import { applyStrategicMergePatch } from '../../../apiserver/patch/strategic-merge.js';
-import { applyMergePatch } from '../../../apiserver/patch/merge-patch.js';
+import { runToCompletion } from '../../../apiserver/apimachinery/incremental.ts';
+import { applyStrategicMergePatch } from '../../../apiserver/patch/strategic-merge.ts';
+import { applyMergePatch } from '../../../apiserver/patch/merge-patch.ts';
 import {
   builtInTypeOf,
   createApplyPatch,
   withoutRepeatedItems,
-} from '../../../client/apply/apply-patch.js';
-import { pod } from '../../support/objects/objects.js';
-import { widget } from '../../support/objects/owners.js';
-import { combinationsOf, fields, manifestOf, recordingFile } from './patch-cases.js';
+} from '../../../client/apply/apply-patch.ts';
+import { pod } from '../../support/objects/objects.ts';
+import { widget } from '../../support/objects/owners.ts';
+import { combinationsOf, fields, manifestOf, recordingFile } from './patch-cases.ts';
 
 const recording = JSON.parse(readFileSync(recordingFile, 'utf8'));
 

@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
 import {
   deleteObject,
   waitUntilGone,
   warnOfFinalizers,
-} from '../../../client/apply/delete-object.js';
-import { configMap } from '../../support/objects/objects.js';
-import { held, widgetCrd } from '../../support/objects/owners.js';
-import { failWith, openApplyFixture } from './apply-fixture.js';
+} from '../../../client/apply/delete-object.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { held, widgetCrd } from '../../support/objects/owners.ts';
+import { failWith, openApplyFixture } from './apply-fixture.ts';
 
 const path = '/api/v1/namespaces/default/configmaps/a';
 

@@ -1,8 +1,7 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { configMap, pod } from '../../support/objects/objects.js';
-import { held } from '../../support/objects/owners.js';
-import { service } from '../../support/objects/workloads.js';
-import { failWith, openApplyFixture } from './apply-fixture.js';
+import { configMap, pod } from '../../support/objects/objects.ts';
+import { held } from '../../support/objects/owners.ts';
+import { service } from '../../support/objects/workloads.ts';
+import { failWith, openApplyFixture } from './apply-fixture.ts';
 
 let fixture;
 beforeEach(async () => {

@@ -1,7 +1,7 @@
 // The cases in which the patch of a client-side apply is compared with kubectl's. Each field takes
 // each of its values in the previous manifest, in the new one and in the live object.
-import { configMap, pod } from '../../support/objects/objects.js';
-import { widget } from '../../support/objects/owners.js';
+import { configMap, pod } from '../../support/objects/objects.ts';
+import { widget } from '../../support/objects/owners.ts';
 
 export const recordingFile = new URL(
   '../../../../test/client/apply/kubectl-patches.json',

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { realBinary, withRealServer } from '../../differential/fields/servers.js';
-import { widgetCrd } from '../../support/objects/owners.js';
-import { until } from '../../support/until.js';
-import { combinationsOf, fields, manifestOf, recordingFile } from './patch-cases.js';
+import { realBinary, withRealServer } from '../../differential/fields/servers.ts';
+import { widgetCrd } from '../../support/objects/owners.ts';
+import { until } from '../../support/until.ts';
+import { combinationsOf, fields, manifestOf, recordingFile } from './patch-cases.ts';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 

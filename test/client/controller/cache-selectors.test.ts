@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
 import {
   createMatcher,
   hasSameSelectors,
   isNarrower,
-} from '../../../client/controller/cache-selectors.js';
-import { kinds } from '../../../client/index.js';
+} from '../../../client/controller/cache-selectors.ts';
+import { kinds } from '../../../client/index.ts';
 
 // The fields are from "Field Selectors" in the Kubernetes documentation.
 it.each([

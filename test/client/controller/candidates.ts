@@ -1,8 +1,8 @@
 // Candidates for a Lease in a real cluster, each in a process of its own.
-import { kinds, startInformer } from '../../../client/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { Relay } from '../../support/network/relay.js';
-import { startScript } from '../real-cluster.js';
+import { kinds, startInformer } from '../../../client/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { Relay } from '../../support/network/relay.ts';
+import { startScript } from '../real-cluster.ts';
 
 export const leaseDurationMs = 15_000;
 

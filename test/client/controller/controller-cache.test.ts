@@ -1,10 +1,9 @@
 // Each informer gets its own list, so that one can be behind another.
-import { describe, expect, it } from '@jest/globals';
-import { ControllerCache } from '../../../client/controller/controller-cache.js';
-import { SharedInformers } from '../../../client/controller/shared-informers.js';
-import { kinds } from '../../../client/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { ScriptedCollection } from '../list-watch/scripted-collection.js';
+import { ControllerCache } from '../../../client/controller/controller-cache.ts';
+import { SharedInformers } from '../../../client/controller/shared-informers.ts';
+import { kinds } from '../../../client/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { ScriptedCollection } from '../list-watch/scripted-collection.ts';
 
 const secrets = (fields) => ({ ...kinds.Secret, ...fields });
 const secret = (name, namespace, resourceVersion = '1') =>

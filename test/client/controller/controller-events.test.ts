@@ -1,9 +1,8 @@
 // The expected results are those of client-go's tools/record.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { ControllerEvents } from '../../../client/controller/controller-events.js';
-import { ApiError, kinds } from '../../../client/index.js';
-import { startCluster } from '../../../cluster/index.js';
-import { ManualClock } from '../list-watch/manual-clock.js';
+import { ControllerEvents } from '../../../client/controller/controller-events.ts';
+import { ApiError, kinds } from '../../../client/index.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { ManualClock } from '../list-watch/manual-clock.ts';
 
 const object = { ...kinds.ConfigMap, metadata: { name: 'a', namespace: 'default', uid: '1' } };
 

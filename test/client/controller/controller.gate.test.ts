@@ -1,16 +1,15 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import {
   connect,
   generationChanged,
   kinds,
   runController,
   setCondition,
-} from '../../../client/index.js';
-import { startCluster } from '../../../cluster/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { websiteCrd, websites } from '../websites.js';
-import { ManualClock } from '../list-watch/manual-clock.js';
+} from '../../../client/index.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { websiteCrd, websites } from '../websites.ts';
+import { ManualClock } from '../list-watch/manual-clock.ts';
 
 const secrets = { apiVersion: 'v1', kind: 'Secret' };
 const applyWebsite = (name, version = 1) =>

@@ -1,7 +1,6 @@
 // The expected results are those of client-go's tools/record.
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { EventRecorder } from '../../../client/controller/event-recorder.js';
-import { failure, settle } from '../list-watch/scripted-collection.js';
+import { EventRecorder } from '../../../client/controller/event-recorder.ts';
+import { failure, settle } from '../list-watch/scripted-collection.ts';
 
 const source = { component: 'test', host: 'host-1' };
 const objectOf = (name, namespace) => ({

@@ -1,15 +1,14 @@
 // Leader election between processes, with the default timing, on a real kube-apiserver.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { program } from '../../support/program.js';
-import { until } from '../../support/until.js';
+import { program } from '../../support/program.ts';
+import { until } from '../../support/until.ts';
 import {
   describeWithRealCluster,
   kubeProgram,
   startProcess,
   startRealCluster,
-} from '../real-cluster.js';
-import { findViolations, leaseDurationMs, recordLease, startCandidate } from './candidates.js';
+} from '../real-cluster.ts';
+import { findViolations, leaseDurationMs, recordLease, startCandidate } from './candidates.ts';
 
 describeWithRealCluster('leader election', () => {
   let cluster;

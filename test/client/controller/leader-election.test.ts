@@ -1,11 +1,10 @@
 // The safety rules of the election, on a fake clock and the in-process client.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { LeaderElection } from '../../../client/controller/leader-election.js';
-import { ApiError, kinds } from '../../../client/index.js';
-import { startCluster } from '../../../cluster/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { ManualClock } from '../list-watch/manual-clock.js';
+import { LeaderElection } from '../../../client/controller/leader-election.ts';
+import { ApiError, kinds } from '../../../client/index.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { ManualClock } from '../list-watch/manual-clock.ts';
 
 let cluster, client;
 beforeAll(async () => {

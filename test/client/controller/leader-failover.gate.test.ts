@@ -1,9 +1,8 @@
 // Each failover waits for a Lease to expire, so this test has a file of its own.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
-import { until } from '../../support/until.js';
-import { describeWithRealCluster, startRealCluster } from '../real-cluster.js';
-import { findViolations, recordLease, startCandidate } from './candidates.js';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { until } from '../../support/until.ts';
+import { describeWithRealCluster, startRealCluster } from '../real-cluster.ts';
+import { findViolations, recordLease, startCandidate } from './candidates.ts';
 
 describeWithRealCluster('leader election', () => {
   let cluster;

@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
 import {
   checkControllerDefinition,
   checkEventOptions,
   checkRunControllerOptions,
   checkRunControllersOptions,
   generationChanged,
-} from '../../../client/controller/options.js';
-import { defineController, kinds } from '../../../client/index.js';
+} from '../../../client/controller/options.ts';
+import { defineController, kinds } from '../../../client/index.ts';
 
 const map = () => [];
 const valid = { for: kinds.Pod, reconcile: () => undefined };

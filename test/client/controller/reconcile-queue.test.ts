@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { ReconcileQueue } from '../../../client/controller/reconcile-queue.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
+import { ReconcileQueue } from '../../../client/controller/reconcile-queue.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
 
 /** Returns the keys in the order of their calls. `work` also gets the queue. */
 function start(backlog, work, concurrency = 1) {

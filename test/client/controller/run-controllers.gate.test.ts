@@ -1,4 +1,3 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import {
   connect,
   defineController,
@@ -6,12 +5,12 @@ import {
   kinds,
   runController,
   runControllers,
-} from '../../../client/index.js';
-import { startCluster } from '../../../cluster/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { until } from '../../support/until.js';
-import { ManualClock } from '../list-watch/manual-clock.js';
+} from '../../../client/index.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { until } from '../../support/until.ts';
+import { ManualClock } from '../list-watch/manual-clock.ts';
 
 let cluster, client, stop, calls, errors;
 beforeAll(async () => {

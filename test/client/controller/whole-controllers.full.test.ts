@@ -1,15 +1,14 @@
 // Two complete controllers, under the faults of `test-controller` and against kube-apiserver.
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { build } from 'esbuild';
-import { kinds } from '../../../client/index.js';
-import { root } from '../../docs/pages.js';
-import { createProject } from '../../docs/run-page.js';
-import { program } from '../../support/program.js';
-import { until } from '../../support/until.js';
-import { describeWithRealCluster, startProcess, startRealCluster } from '../real-cluster.js';
-import { secretCopier, secretCopierManifests, secretCopierSample } from './secret-copier.js';
+import { kinds } from '../../../client/index.ts';
+import { root } from '../../docs/pages.ts';
+import { createProject } from '../../docs/run-page.ts';
+import { program } from '../../support/program.ts';
+import { until } from '../../support/until.ts';
+import { describeWithRealCluster, startProcess, startRealCluster } from '../real-cluster.ts';
+import { secretCopier, secretCopierManifests, secretCopierSample } from './secret-copier.ts';
 
 const example = (name) => join(root, 'docs/examples/webapp-controller', name);
 const inProject = (name) => join(project, name);

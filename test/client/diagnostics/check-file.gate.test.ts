@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { checkFile } from '../../../client/diagnostics/check-file.js';
-import { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { renderDiagnostic, renderShort } from '../../../client/diagnostics/render.js';
-import { deployment } from './deployment.js';
+import { checkFile } from '../../../client/diagnostics/check-file.ts';
+import { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { renderDiagnostic, renderShort } from '../../../client/diagnostics/render.ts';
+import { deployment } from './deployment.ts';
 
 const catalog = new KindCatalog();
 const check = (text, options = {}) => checkFile('a.yaml', text, catalog, options).diagnostics;

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { isError } from '../../../client/diagnostics/problem.js';
-import { checkInput, inputNames, readInput } from './inputs.js';
+import { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { isError } from '../../../client/diagnostics/problem.ts';
+import { checkInput, inputNames, readInput } from './inputs.ts';
 
 /** Applies a fix to the text of a file, as an editor does. */
 function apply(text, { edits }) {

@@ -1,9 +1,8 @@
 // Each manifest in inputs/ has its expected diagnostics in a .txt file beside it. Every hint, repair
 // and follow-on rule needs a case there. UPDATE_EXPECTED=1 rewrites those files.
 import { writeFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { renderShort } from '../../../client/diagnostics/render.js';
-import { checkInput, inputNames, inputsDir, readInput } from './inputs.js';
+import { renderShort } from '../../../client/diagnostics/render.ts';
+import { checkInput, inputNames, inputsDir, readInput } from './inputs.ts';
 
 function describe(diagnostic) {
   const { excerpt = [], fixes = [] } = diagnostic;

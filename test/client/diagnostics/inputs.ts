@@ -1,7 +1,7 @@
 // The manifests in inputs/. A name such as `a.patch.yaml` gives the completeness of its objects.
 import { readdirSync, readFileSync } from 'node:fs';
-import { checkFile } from '../../../client/diagnostics/check-file.js';
-import { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
+import { checkFile } from '../../../client/diagnostics/check-file.ts';
+import { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
 
 export const inputsDir = new URL('../../../../test/client/diagnostics/inputs/', import.meta.url);
 export const inputNames = readdirSync(inputsDir).filter((name) => !name.endsWith('.txt'));

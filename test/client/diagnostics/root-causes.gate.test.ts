@@ -1,10 +1,9 @@
 // A rule that depends on another field must say so in its error. These tests find one that does not.
 import { readdirSync, readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
 import { loadAll } from 'js-yaml';
-import { checkFile } from '../../../client/diagnostics/check-file.js';
-import { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { findPaths, isError, memberAt, parentOf } from '../../../client/diagnostics/problem.js';
+import { checkFile } from '../../../client/diagnostics/check-file.ts';
+import { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { findPaths, isError, memberAt, parentOf } from '../../../client/diagnostics/problem.ts';
 
 const objectsDir = new URL('../../../../test/differential/fields/objects/', import.meta.url);
 const catalog = new KindCatalog();

@@ -1,7 +1,6 @@
-import { expect, it, jest } from '@jest/globals';
-import { ApiError } from '../../../client/index.js';
-import { inContext, printError } from '../../../client/list-watch/errors.js';
-import { onTestFinished } from '../../support/cleanup.js';
+import { ApiError } from '../../../client/index.ts';
+import { inContext, printError } from '../../../client/list-watch/errors.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
 
 it('inContext keeps the code, reason and details of an ApiError', () => {
   const details = { retryAfterSeconds: 3 };

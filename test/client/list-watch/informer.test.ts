@@ -1,10 +1,9 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { ApiError, connect, startInformer } from '../../../client/index.js';
-import { startCluster } from '../../../cluster/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { websites } from '../websites.js';
-import { ManualClock } from './manual-clock.js';
+import { ApiError, connect, startInformer } from '../../../client/index.ts';
+import { startCluster } from '../../../cluster/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { websites } from '../websites.ts';
+import { ManualClock } from './manual-clock.ts';
 
 const secrets = { apiVersion: 'v1', kind: 'Secret' };
 const secret = (name, labels = {}) => ({ ...secrets, metadata: { name, labels } });

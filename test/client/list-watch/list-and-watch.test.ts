@@ -1,9 +1,8 @@
 import { getEventListeners } from 'node:events';
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { isOutage, listAndWatch } from '../../../client/list-watch/list-and-watch.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { ManualClock } from './manual-clock.js';
-import { failure, ScriptedCollection, settle } from './scripted-collection.js';
+import { isOutage, listAndWatch } from '../../../client/list-watch/list-and-watch.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { ManualClock } from './manual-clock.ts';
+import { failure, ScriptedCollection, settle } from './scripted-collection.ts';
 
 const selectors = { labelSelector: 'app=web', fieldSelector: 'type=Opaque' };
 const firstPage = { items: [], metadata: { continue: 'next' } };

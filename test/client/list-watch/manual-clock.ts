@@ -1,4 +1,4 @@
-import { until } from '../../support/until.js';
+import { until } from '../../support/until.ts';
 
 /** The longest backoff is below this, and the shortest deadline of a request is above. */
 const deadlineThresholdMs = 60_000;

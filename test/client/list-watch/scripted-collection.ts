@@ -1,5 +1,5 @@
 import { EventEmitter, on } from 'node:events';
-import { ApiError } from '../../../client/index.js';
+import { ApiError } from '../../../client/index.ts';
 
 export const failure = (code) => new ApiError(code, 'Unknown', `status ${code}`);
 

@@ -1,9 +1,8 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { DeadConnectionError } from '../../../client/list-watch/deadline.js';
-import { watchStates } from '../../../client/list-watch/watch-states.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { failure, ScriptedCollection } from './scripted-collection.js';
+import { DeadConnectionError } from '../../../client/list-watch/deadline.ts';
+import { watchStates } from '../../../client/list-watch/watch-states.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { failure, ScriptedCollection } from './scripted-collection.ts';
 
 const version = (resourceVersion) => ({ metadata: { resourceVersion } });
 

@@ -1,10 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { ServerError } from '../../../client/api-client.js';
-import { describeManifestError } from '../../../client/manifests/manifest-errors.js';
-import { useCli } from '../../cli/in-process.js';
-import { onTestFinished } from '../../support/cleanup.js';
+import { ServerError } from '../../../client/api-client.ts';
+import { describeManifestError } from '../../../client/manifests/manifest-errors.ts';
+import { useCli } from '../../cli/in-process.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
 
 const cli = useCli();
 

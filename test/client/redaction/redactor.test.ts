@@ -1,6 +1,5 @@
 // Tests the removal of Secret values and credentials from text and objects.
-import { expect, it } from '@jest/globals';
-import { Redactor } from '../../../client/redaction/redactor.js';
+import { Redactor } from '../../../client/redaction/redactor.ts';
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 const secret = (data: Record<string, string>) => ({

@@ -4,15 +4,14 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { createSecureServer } from 'node:http2';
 import { gzipSync } from 'node:zlib';
-import { expect, it } from '@jest/globals';
-import { ApiClient } from '../../../client/api-client.js';
-import { HttpTransport } from '../../../client/transport/http-transport.js';
-import { serverOf, team } from '../../support/certificates/ca-hierarchy.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { FaultyPort } from '../../support/network/faulty-port.js';
-import { startForwardProxy } from '../../support/network/forward-proxy.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
+import { ApiClient } from '../../../client/api-client.ts';
+import { HttpTransport } from '../../../client/transport/http-transport.ts';
+import { serverOf, team } from '../../support/certificates/ca-hierarchy.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { FaultyPort } from '../../support/network/faulty-port.ts';
+import { startForwardProxy } from '../../support/network/forward-proxy.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
 
 /**
  * /watch sends one line and stays open, /slow sends nothing, /as names the impersonated user,

@@ -1,14 +1,13 @@
 // Tests which cluster a command reaches if the user has named no kubeconfig.
 import { chmodSync, renameSync, symlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { expect, it } from '@jest/globals';
 import {
   readClientConfig,
   readCurrentContext,
-} from '../../../client/transport/kubeconfig-loader.js';
-import { runCli } from '../../cli/in-process.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { useFiles } from '../../support/use-files.js';
+} from '../../../client/transport/kubeconfig-loader.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const [home, local] = ['home/.kube/config', 'frontdesk-data/kubeconfig'];
 

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { createAggregatedClient } from '../../../cluster/aggregator/aggregated-client.js';
-import { controllerUser } from '../../../controllers/framework/client.js';
-import { startBackend } from '../../support/mock-servers/backend-server.js';
+import { createAggregatedClient } from '../../../cluster/aggregator/aggregated-client.ts';
+import { controllerUser } from '../../../controllers/framework/client.ts';
+import { startBackend } from '../../support/mock-servers/backend-server.ts';
 
 it('a request of a controller times out if the backend never finishes its response', async () => {
   const backend = await startBackend();

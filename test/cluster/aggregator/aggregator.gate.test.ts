@@ -1,20 +1,19 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { describe, beforeEach, expect, it } from '@jest/globals';
-import { readResources, readSwagger } from '../../../cluster/aggregator/documents.js';
-import { startCluster, type ClusterOptions } from '../../../cluster/index.js';
-import { ApiClient } from '../../support/clients/api-client.js';
+import { readResources, readSwagger } from '../../../cluster/aggregator/documents.ts';
+import { startCluster, type ClusterOptions } from '../../../cluster/index.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
 import {
   echoUpgrade,
   interceptConnections,
   startBackend,
   writeFiles,
-} from '../../support/mock-servers/backend-server.js';
-import { clientOf, root, serverOf, team } from '../../support/certificates/ca-hierarchy.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { Kubectl } from '../../support/programs/kubectl.js';
-import { configMap, crd, namespace, pod } from '../../support/objects/objects.js';
-import { until } from '../../support/until.js';
+} from '../../support/mock-servers/backend-server.ts';
+import { clientOf, root, serverOf, team } from '../../support/certificates/ca-hierarchy.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { Kubectl } from '../../support/programs/kubectl.ts';
+import { configMap, crd, namespace, pod } from '../../support/objects/objects.ts';
+import { until } from '../../support/until.ts';
 
 const widgetCrd = crd('widgets', 'Widget');
 const { group } = widgetCrd.spec;

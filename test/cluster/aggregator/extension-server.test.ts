@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { ExtensionServer } from '../../../cluster/aggregator/extension-server.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { ExtensionServer } from '../../../cluster/aggregator/extension-server.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 it('an APIService with simulated endpoints stays simulated while its Service is missing', async () => {
   let service = { spec: { type: 'ExternalName', externalName: 'localhost' } };

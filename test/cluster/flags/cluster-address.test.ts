@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
-import { expect, it } from '@jest/globals';
-import { parseFlags } from '../../../cluster/flags/config.js';
+import { parseFlags } from '../../../cluster/flags/config.ts';
 
 it.each([
   ['10.1.0.1', 'https://10.1.0.1:2380'],

@@ -1,8 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { describe, expect, it } from '@jest/globals';
-import { stableVersions } from '../../../cluster/flags/runtime-config.js';
-import { flags, parseFlags, UsageError } from '../../../cluster/flags/config.js';
-import { describeFlags, describeGroups, groupsOf } from '../../../cluster/flags/parser/help.js';
+import { stableVersions } from '../../../cluster/flags/runtime-config.ts';
+import { flags, parseFlags, UsageError } from '../../../cluster/flags/config.ts';
+import { describeFlags, describeGroups, groupsOf } from '../../../cluster/flags/parser/help.ts';
 
 const getUsageError = (argv: readonly string[], env = {}): string => {
   try {

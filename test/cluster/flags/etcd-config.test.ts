@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { parseFlags, UsageError } from '../../../cluster/flags/config.js';
+import { parseFlags, UsageError } from '../../../cluster/flags/config.ts';
 
 it('uses the embedded store unless --etcd-servers is set', () => {
   expect(parseFlags([])).toMatchObject({

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { flags, parseFlags } from '../../../cluster/flags/config.js';
-import { flagClasses } from '../../../cluster/flags/flag-classes.js';
+import { flags, parseFlags } from '../../../cluster/flags/config.ts';
+import { flagClasses } from '../../../cluster/flags/flag-classes.ts';
 
 const sharedFlagsOf = (...argv) =>
   parseFlags(['--listen-peer-urls=http://127.0.0.1:2380', ...argv]).sharedFlags;

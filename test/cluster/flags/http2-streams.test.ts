@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { parseFlags } from '../../../cluster/flags/config.js';
+import { parseFlags } from '../../../cluster/flags/config.ts';
 
 it.each([
   [[], 500],

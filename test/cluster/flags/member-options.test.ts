@@ -1,8 +1,7 @@
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { parseFlags } from '../../../cluster/flags/config.js';
-import { configFromOptions } from '../../../cluster/flags/library-options.js';
-import { memberOptions } from '../../../cluster/flags/member-options.js';
+import { parseFlags } from '../../../cluster/flags/config.ts';
+import { configFromOptions } from '../../../cluster/flags/library-options.ts';
+import { memberOptions } from '../../../cluster/flags/member-options.ts';
 
 it('memberOptions passes --initial-cluster-token on to the member', () => {
   const { store, dataDir } = parseFlags(['--initial-cluster-token=staging']);

@@ -2,8 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from '@jest/globals';
-import { flags } from '../../../cluster/flags/server-flags.js';
+import { flags } from '../../../cluster/flags/server-flags.ts';
 
 const testDirectory = fileURLToPath(new URL('../../../../test', import.meta.url));
 

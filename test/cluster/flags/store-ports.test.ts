@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { parseFlags } from '../../../cluster/flags/config.js';
+import { parseFlags } from '../../../cluster/flags/config.ts';
 
 const parse = (line) => parseFlags(line.split(' '));
 const peerFiles = '--peer-cert-file=c --peer-key-file=k';

@@ -8,23 +8,22 @@ import { connect as connectTcp } from 'node:net';
 import { resolve } from 'node:path';
 import { pipeline } from 'node:stream';
 import { connect, createServer as createTlsServer } from 'node:tls';
-import { expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../apiserver/pki/certificates.js';
-import { parseFlags } from '../../../cluster/flags/config.js';
-import { flags as serverFlags } from '../../../cluster/flags/server-flags.js';
-import { loadAndWatch } from '../../../cluster/server/file-watcher.js';
-import { startServer } from '../../../cluster/server/server.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
-import { until } from '../../support/until.js';
-import { useFiles } from '../../support/use-files.js';
+} from '../../../apiserver/pki/certificates.ts';
+import { parseFlags } from '../../../cluster/flags/config.ts';
+import { flags as serverFlags } from '../../../cluster/flags/server-flags.ts';
+import { loadAndWatch } from '../../../cluster/server/file-watcher.ts';
+import { startServer } from '../../../cluster/server/server.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
+import { until } from '../../support/until.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const pollIntervalMs = 5_000;
 

@@ -4,10 +4,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { configMap } from '../../support/objects/objects.js';
-import { TestServer } from '../../support/servers/running-server.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
 
 let tempDir = '';
 beforeAll(async () => {

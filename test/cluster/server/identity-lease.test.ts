@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
-import { apiServer } from '../../../apiserver/apimachinery/user-info.js';
-import { keepIdentityLease } from '../../../cluster/server/identity-lease.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { TestServer } from '../../support/servers/running-server.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
+import { apiServer } from '../../../apiserver/apimachinery/user-info.ts';
+import { keepIdentityLease } from '../../../cluster/server/identity-lease.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
 
 const leases = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', namespace: 'kube-system' };
 

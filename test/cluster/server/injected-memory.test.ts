@@ -1,11 +1,10 @@
 // Each part of a server must use the Memory that the server was started with.
 import { once } from 'node:events';
 import { connect } from 'node:http2';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { Memory } from '../../../runtime/memory/memory.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { configmap, configmaps, TestServer } from '../../support/servers/running-server.js';
-import { until } from '../../support/until.js';
+import { Memory } from '../../../runtime/memory/memory.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { configmap, configmaps, TestServer } from '../../support/servers/running-server.ts';
+import { until } from '../../support/until.ts';
 
 const watchPath = `${configmaps}?watch=1`;
 let memory: Memory;

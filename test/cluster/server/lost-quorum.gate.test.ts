@@ -1,14 +1,13 @@
 // Tests each kind of watch on a whole server, whose two peers stop. All three have a fake clock.
 import { once } from 'node:events';
-import { expect, it } from '@jest/globals';
 import { WebSocket } from 'ws';
-import { startInformer } from '../../../client/index.js';
-import { TestNodes } from '../../store/member/test-nodes.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { Http2Client } from '../../support/clients/http2-client.js';
-import { configMap, crd } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
-import { until } from '../../support/until.js';
+import { startInformer } from '../../../client/index.ts';
+import { TestNodes } from '../../store/member/test-nodes.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { Http2Client } from '../../support/clients/http2-client.ts';
+import { configMap, crd } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
+import { until } from '../../support/until.ts';
 
 const admin = { name: 'admin', uid: '', groups: ['system:masters'], extra: {} };
 const widgets = '/apis/example.com/v1/widgets';

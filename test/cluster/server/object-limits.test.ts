@@ -1,6 +1,5 @@
 // The expected results are those of kube-apiserver 1.34.3 with etcd's default limits.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../cluster/index.js';
+import { startCluster, type Cluster } from '../../../cluster/index.ts';
 
 let cluster: Cluster;
 beforeAll(async () => {

@@ -1,10 +1,9 @@
 // Tests that an invalid argument to startCluster or a Cluster method throws a ClusterError that
 // names the option and the expected value.
 import { resolve } from 'node:path';
-import { afterEach, describe, expect, it } from '@jest/globals';
-import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.js';
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
-import { configMap } from '../../support/objects/objects.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
+import { configMap } from '../../support/objects/objects.ts';
 
 const running: Cluster[] = [];
 async function start(options?: ClusterOptions): Promise<Cluster> {

@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { ShutdownStack } from '../../../cluster/server/shutdown-stack.js';
+import { ShutdownStack } from '../../../cluster/server/shutdown-stack.ts';
 
 describe('the shutdown stack', () => {
   it('closes resources in reverse order, and immediately if they are added after shutdown', async () => {

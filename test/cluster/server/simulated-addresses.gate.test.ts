@@ -1,8 +1,7 @@
 // Every connection attempt is intercepted, so that a regression cannot reach a real host.
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
-import { testCluster } from '../../../cluster/testing/index.js';
-import { pod, simulatedCluster } from '../../support/servers/reconcile.js';
+import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.ts';
+import { testCluster } from '../../../cluster/testing/index.ts';
+import { pod, simulatedCluster } from '../../support/servers/reconcile.ts';
 
 let calledHosts;
 let spy;

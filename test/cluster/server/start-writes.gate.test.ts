@@ -1,11 +1,10 @@
 // Loses the leader during each write of a server's start.
-import { expect, it, jest } from '@jest/globals';
-import { isReadOnly, StoreError } from '../../../store/index.js';
-import { MemberStore } from '../../../store/member/member-store.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { configMap, crd } from '../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../support/servers/running-server.js';
+import { isReadOnly, StoreError } from '../../../store/index.ts';
+import { MemberStore } from '../../../store/member/member-store.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { configMap, crd } from '../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../support/servers/running-server.ts';
 
 const firstKeyOf = ({ success: [op] }) => (op.type === 'txn' ? firstKeyOf(op.txn) : op.key);
 

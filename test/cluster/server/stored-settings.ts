@@ -1,8 +1,7 @@
 // Three starts on one store, with other values of the flags that frontdesk and kube-apiserver both
 // have. Both servers must give the results that are listed here.
 import { join } from 'node:path';
-import { expect } from '@jest/globals';
-import { until } from '../../support/until.js';
+import { until } from '../../support/until.ts';
 
 const services = '/api/v1/namespaces/default/services';
 const trust = '/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication';

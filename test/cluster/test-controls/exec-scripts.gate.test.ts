@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
-import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Exec, KubeConfig } from '@kubernetes/client-node';
-import { start } from '../../support/servers/cluster-in-process.js';
-import { controlledCluster } from '../../support/servers/controlled-cluster.js';
-import { Kubectl } from '../../support/programs/kubectl.js';
-import { pod } from '../../support/objects/objects.js';
-import { until } from '../../support/until.js';
+import { start } from '../../support/servers/cluster-in-process.ts';
+import { controlledCluster } from '../../support/servers/controlled-cluster.ts';
+import { Kubectl } from '../../support/programs/kubectl.ts';
+import { pod } from '../../support/objects/objects.ts';
+import { until } from '../../support/until.ts';
 
 const t = controlledCluster({ simulatedNodes: 1, enableTestControls: true });
 const execPath = '/api/v1/namespaces/default/pods/db/exec?stdout=true&command=ls';

@@ -1,15 +1,14 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
-import { describe, expect, it } from '@jest/globals';
 import { WebSocket } from 'ws';
-import type { FaultAction } from '../../../cluster/index.js';
-import { decodeProtobuf } from '../../../apiserver/schema/protobuf/decode.js';
-import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { credentialsOf } from '../../support/servers/cluster-in-process.js';
-import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
-import { configMap } from '../../support/objects/objects.js';
-import { until } from '../../support/until.js';
+import type { FaultAction } from '../../../cluster/index.ts';
+import { decodeProtobuf } from '../../../apiserver/schema/protobuf/decode.ts';
+import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { credentialsOf } from '../../support/servers/cluster-in-process.ts';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { until } from '../../support/until.ts';
 
 const t = controlledCluster();
 const protobuf = 'application/vnd.kubernetes.protobuf';

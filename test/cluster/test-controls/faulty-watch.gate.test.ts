@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { Fault } from '../../../cluster/test-controls/fault.js';
-import { FaultyWatch } from '../../../cluster/test-controls/faulty-watch.js';
-import { until } from '../../support/until.js';
+import { Fault } from '../../../cluster/test-controls/fault.ts';
+import { FaultyWatch } from '../../../cluster/test-controls/faulty-watch.ts';
+import { until } from '../../support/until.ts';
 
 function lagWatch(ms, readLagClock) {
   const received = [];

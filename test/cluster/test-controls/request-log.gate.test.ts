@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
-import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
-import { configMap } from '../../support/objects/objects.js';
-import { until } from '../../support/until.js';
+import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { until } from '../../support/until.ts';
 
 const t = controlledCluster();
 

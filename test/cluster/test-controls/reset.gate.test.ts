@@ -2,23 +2,22 @@
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { CoreV1Api, KubeConfig, makeInformer } from '@kubernetes/client-node';
-import { describe, expect, it, jest } from '@jest/globals';
 import {
   ClusterError,
   type KubeObject,
   type LocalClient,
   type ObjectLike,
   type WatchEvent,
-} from '../../../cluster/index.js';
-import { freePorts } from '../../support/network/free-ports.js';
+} from '../../../cluster/index.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
 import {
   credentialsOf,
   group,
   namespaces,
   start,
   widgets,
-} from '../../support/servers/cluster-in-process.js';
-import { configMap, crd } from '../../support/objects/objects.js';
+} from '../../support/servers/cluster-in-process.ts';
+import { configMap, crd } from '../../support/objects/objects.ts';
 
 async function waitForDeletion(client: LocalClient, ref: ObjectLike): Promise<void> {
   const exists = async (): Promise<boolean> =>

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { start } from '../../support/servers/cluster-in-process.js';
-import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
-import { configMap, pod } from '../../support/objects/objects.js';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { start } from '../../support/servers/cluster-in-process.ts';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.ts';
+import { configMap, pod } from '../../support/objects/objects.ts';
 
 const t = controlledCluster({ enableTestControls: true, simulatedNodes: 1 });
 const root = '/test-controls/v1';

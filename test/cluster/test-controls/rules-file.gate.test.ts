@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { parseRulesFile } from '../../../cluster/test-controls/rules-file.js';
+import { parseRulesFile } from '../../../cluster/test-controls/rules-file.ts';
 
 it('parseRulesFile reads the rules of each document', () => {
   const text = 'faults: [{action: {type: watch-close}}]\n---\nexec: [{exitCode: 2}]\n';

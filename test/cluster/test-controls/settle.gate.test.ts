@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
-import { testCluster } from '../../../cluster/testing/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { start } from '../../support/servers/cluster-in-process.js';
-import { pod, simulatedCluster } from '../../support/servers/reconcile.js';
-import { deployment, podTemplate, replicaSet } from '../../support/objects/workloads.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { testCluster } from '../../../cluster/testing/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { start } from '../../support/servers/cluster-in-process.ts';
+import { pod, simulatedCluster } from '../../support/servers/reconcile.ts';
+import { deployment, podTemplate, replicaSet } from '../../support/objects/workloads.ts';
 
 const configMap = (name) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
 

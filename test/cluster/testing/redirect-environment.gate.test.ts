@@ -3,12 +3,11 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
-import { root } from '../../checkers/test-controller/sweep.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { configMap } from '../../support/objects/objects.js';
-import { useFiles } from '../../support/use-files.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { root } from '../../checkers/test-controller/sweep.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 /** `note` records the cluster that a client in the test and a child process would reach. */
 const head = `

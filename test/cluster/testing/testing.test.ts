@@ -1,10 +1,9 @@
 // Tests frontdesk/testing as its users run it, with jest's global hooks.
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { trackTests } from '../../../cluster/testing/framework.js';
-import { testCluster, type Framework } from '../../../cluster/testing/index.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { configMap, pod } from '../../support/objects/objects.js';
+import { trackTests } from '../../../cluster/testing/framework.ts';
+import { testCluster, type Framework } from '../../../cluster/testing/index.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { configMap, pod } from '../../support/objects/objects.ts';
 
 describe('testCluster', () => {
   const cluster = testCluster({ objects: [configMap('from-the-start')] });

@@ -2,14 +2,13 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { startForwardProxy } from '../../support/network/forward-proxy.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { configMap } from '../../support/objects/objects.js';
-import { configmaps } from '../../support/servers/running-server.js';
-import { runCommand, ServerProcess } from '../../support/servers/server-process.js';
-import { Collector, type Span } from './collector.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { startForwardProxy } from '../../support/network/forward-proxy.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { configmaps } from '../../support/servers/running-server.ts';
+import { runCommand, ServerProcess } from '../../support/servers/server-process.ts';
+import { Collector, type Span } from './collector.ts';
 
 let tempDir: string;
 let collector: Collector;

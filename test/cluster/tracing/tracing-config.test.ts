@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { parseTracingConfig } from '../../../cluster/tracing/tracing-config.js';
-import { parseTraceParent } from '../../../apiserver/http/trace-parent.js';
+import { parseTracingConfig } from '../../../cluster/tracing/tracing-config.ts';
+import { parseTraceParent } from '../../../apiserver/http/trace-parent.ts';
 
 const head = 'apiVersion: apiserver.config.k8s.io/v1beta1\nkind: TracingConfiguration\n';
 

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { election } from '../../../console/lab/experiments/experiment.js';
-import { experiments } from '../../../console/lab/experiments/experiments.js';
-import type { Lab } from '../../../console/lab/lab.js';
-import { experimentNames } from '../../../console/lessons/experiment-titles.js';
-import { labAt } from './positions.js';
+import { election } from '../../../console/lab/experiments/experiment.ts';
+import { experiments } from '../../../console/lab/experiments/experiments.ts';
+import type { Lab } from '../../../console/lab/lab.ts';
+import { experimentNames } from '../../../console/lessons/experiment-titles.ts';
+import { labAt } from './positions.ts';
 
 /** Returns the terms of each member's entries. */
 const logsOf = (lab: Lab): string =>

@@ -1,12 +1,11 @@
 // RUNS sets the number of random lists of commands.
 import assert from 'node:assert/strict';
-import { expect, it } from '@jest/globals';
-import { election } from '../../../console/lab/experiments/experiment.js';
-import { findLeaderOf } from '../../../console/lab/lab-state.js';
-import type { Lab } from '../../../console/lab/lab.js';
-import { describeContent, narrate } from '../../../console/ui/lab/narration.js';
-import { labAt, playAtRandom } from './positions.js';
-import { createSafetyCheck } from './safety-check.js';
+import { election } from '../../../console/lab/experiments/experiment.ts';
+import { findLeaderOf } from '../../../console/lab/lab-state.ts';
+import type { Lab } from '../../../console/lab/lab.ts';
+import { describeContent, narrate } from '../../../console/ui/lab/narration.ts';
+import { labAt, playAtRandom } from './positions.ts';
+import { createSafetyCheck } from './safety-check.ts';
 
 const seeds = Array.from({ length: Number(process.env['RUNS'] ?? 50) }, (_, n) => n + 1);
 

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { formatLink, parseLink } from '../../../console/lab/link.js';
-import { maxCommands, replay } from '../../../console/lab/position.js';
-import { playAtRandom, positionAt } from './positions.js';
+import { formatLink, parseLink } from '../../../console/lab/link.ts';
+import { maxCommands, replay } from '../../../console/lab/position.ts';
+import { playAtRandom, positionAt } from './positions.ts';
 
 it.each([1, 2, 3])('a link restores the members and messages of random list %i', (seed) => {
   const { lab, position } = playAtRandom(seed, { length: maxCommands, switchesRule: true });

@@ -1,8 +1,8 @@
 // Builds positions of the Raft lab, by name or at random.
-import { experiments } from '../../../console/lab/experiments/experiments.js';
-import type { Lab } from '../../../console/lab/lab.js';
-import { replay, type Position } from '../../../console/lab/position.js';
-import { seededRandom } from '../../store/consensus/raft/simulation.js';
+import { experiments } from '../../../console/lab/experiments/experiments.ts';
+import type { Lab } from '../../../console/lab/lab.ts';
+import { replay, type Position } from '../../../console/lab/position.ts';
+import { seededRandom } from '../../store/consensus/raft/simulation.ts';
 
 export const positionAt = (name: string, step = 0, ...commands: string[]): Position => ({
   experiment: experiments.find((it) => it.name === name)!,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Lab } from '../../../console/lab/lab.js';
+import type { Lab } from '../../../console/lab/lab.ts';
 
 /** Checks the five properties of the paper's figure 3, without the lab's own record of commits. */
 export function createSafetyCheck(): (lab: Lab) => void {

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { LearnProcess } from '../../support/servers/learn-process.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { LearnProcess } from '../../support/servers/learn-process.ts';
 
 it('a challenge sets nothing up if the kubeconfig points to another server', async () => {
   const learn = await LearnProcess.start();

@@ -1,9 +1,8 @@
 // Attempts every challenge in `frontdesk learn`, with the real kubectl.
 import { readdir } from 'node:fs/promises';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { challenges } from '../../../console/lessons/challenges/challenges.js';
-import { LearnProcess } from '../../support/servers/learn-process.js';
-import { wrongAttempts } from './attempts.js';
+import { challenges } from '../../../console/lessons/challenges/challenges.ts';
+import { LearnProcess } from '../../support/servers/learn-process.ts';
+import { wrongAttempts } from './attempts.ts';
 
 const timeoutMs = 180_000;
 

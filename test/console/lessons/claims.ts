@@ -1,7 +1,7 @@
 // The claims of each step's explanation and of its prediction's answer. They are compared with
 // the terminal and with the members' own data. They use neither the console's events nor the
 // lessons' conditions.
-import type { Members } from '../../../playground/cluster/members.js';
+import type { Members } from '../../../playground/cluster/members.ts';
 
 const readKeys = async ({ channel }) => {
   const range = { key: Buffer.from('/registry/'), end: Buffer.from('/registry0') };

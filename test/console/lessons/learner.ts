@@ -1,13 +1,13 @@
 // A learner in the simulated playground. The page's part follows console/ui/state/lessons.tsx.
-import { ClusterState } from '../../../console/lessons/cluster-state.js';
-import { fillVariables, type Lesson, type LessonEvent } from '../../../console/lessons/lesson.js';
-import { numberOf } from '../../../console/lessons/lessons.js';
-import { LessonProgress } from '../../../console/lessons/progress.js';
-import { isSameCommand } from '../../../console/lessons/results.js';
-import { startUpSeconds, type ShellCommand } from '../../../console/lessons/set-up.js';
-import type { Session } from '../../../playground/shell/types.js';
-import { claims, readWorld } from './claims.js';
-import { SimulatedPlayground } from './simulated-playground.js';
+import { ClusterState } from '../../../console/lessons/cluster-state.ts';
+import { fillVariables, type Lesson, type LessonEvent } from '../../../console/lessons/lesson.ts';
+import { numberOf } from '../../../console/lessons/lessons.ts';
+import { LessonProgress } from '../../../console/lessons/progress.ts';
+import { isSameCommand } from '../../../console/lessons/results.ts';
+import { startUpSeconds, type ShellCommand } from '../../../console/lessons/set-up.ts';
+import type { Session } from '../../../playground/shell/types.ts';
+import { claims, readWorld } from './claims.ts';
+import { SimulatedPlayground } from './simulated-playground.ts';
 
 /** The learner presses Ctrl-C after this time. */
 const commandTimeoutMs = 40_000;

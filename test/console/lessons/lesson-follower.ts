@@ -1,9 +1,9 @@
 // Feeds a growing list of console events to a lesson's progress, as the UI does.
-import type { ListedKeys } from '../../../console/api-types.js';
-import type { ConsoleEvent } from '../../../console/events.js';
-import { ClusterState } from '../../../console/lessons/cluster-state.js';
-import type { Lesson } from '../../../console/lessons/lesson.js';
-import { LessonProgress } from '../../../console/lessons/progress.js';
+import type { ListedKeys } from '../../../console/api-types.ts';
+import type { ConsoleEvent } from '../../../console/events.ts';
+import { ClusterState } from '../../../console/lessons/cluster-state.ts';
+import type { Lesson } from '../../../console/lessons/lesson.ts';
+import { LessonProgress } from '../../../console/lessons/progress.ts';
 
 export class LessonFollower {
   readonly cluster = new ClusterState();

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { findLinkedLesson, lessonFragment, lessons } from '../../../console/lessons/lessons.js';
-import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.js';
+import { findLinkedLesson, lessonFragment, lessons } from '../../../console/lessons/lessons.ts';
+import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.ts';
 
 it('a link has the number in the course, and opens its lesson', () => {
   expect(lessonFragment(lessons[8])).toBe('#lesson=9-raft-replication-and-quorum');

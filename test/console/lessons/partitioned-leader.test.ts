@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { partitionedLeader } from '../../../console/lessons/12-partitioned-leader.js';
-import { ClusterState } from '../../../console/lessons/cluster-state.js';
+import { partitionedLeader } from '../../../console/lessons/12-partitioned-leader.ts';
+import { ClusterState } from '../../../console/lessons/cluster-state.ts';
 
 it('the step that heals the old leader needs a new leader that has not stepped down', () => {
   const healStep = partitionedLeader.steps.find(({ command }) => command.includes('learn heal'));

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import type { ConsoleEvent } from '../../../console/events.js';
-import { fillVariables } from '../../../console/lessons/lesson.js';
-import { lessons } from '../../../console/lessons/lessons.js';
-import { LessonFollower } from './lesson-follower.js';
+import type { ConsoleEvent } from '../../../console/events.ts';
+import { fillVariables } from '../../../console/lessons/lesson.ts';
+import { lessons } from '../../../console/lessons/lessons.ts';
+import { LessonFollower } from './lesson-follower.ts';
 
 const key = '/registry/configmaps/default/notes';
 

@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { Random } from '../../store-simulation/random.js';
+import { Random } from '../../store-simulation/random.ts';
 
 const script = fileURLToPath(import.meta.url);
 
@@ -19,9 +19,9 @@ if (process.argv[1] === script) {
   let random = new Random(0);
   // oxlint-disable-next-line frontdesk/deterministic -- This replaces it with a seeded source.
   Math.random = () => random.next();
-  const { lessons } = await import('../../../console/lessons/lessons.js');
-  const { Learner } = await import('./learner.js');
-  const { takeLesson } = await import('./seeded-learners.js');
+  const { lessons } = await import('../../../console/lessons/lessons.ts');
+  const { Learner } = await import('./learner.ts');
+  const { takeLesson } = await import('./seeded-learners.ts');
   let report = '';
   for (const run of process.argv.slice(2)) {
     const [number, seed] = run.split(':').map(Number);

@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { lessons, numberOf } from '../../../console/lessons/lessons.js';
-import { runLearners } from './run-learners.js';
+import { lessons, numberOf } from '../../../console/lessons/lessons.ts';
+import { runLearners } from './run-learners.ts';
 
 const learnerCount = 200;
 const batchSize = 20;

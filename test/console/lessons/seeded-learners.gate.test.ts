@@ -1,8 +1,7 @@
 // Takes the lessons in the simulated playground. `Learner` rejects after a false explanation.
-import { expect, it } from '@jest/globals';
-import { lessons, numberOf } from '../../../console/lessons/lessons.js';
-import { Learner } from './learner.js';
-import { runLearners } from './run-learners.js';
+import { lessons, numberOf } from '../../../console/lessons/lessons.ts';
+import { Learner } from './learner.ts';
+import { runLearners } from './run-learners.ts';
 
 const timeoutMs = 300_000;
 

@@ -1,9 +1,9 @@
 // Learners who skip, repeat, reorder and abbreviate the commands of a lesson, as a seed decides.
-import type { Lesson } from '../../../console/lessons/lesson.js';
-import { numberOf } from '../../../console/lessons/lessons.js';
-import type { ShellCommand } from '../../../console/lessons/set-up.js';
-import { Random } from '../../store-simulation/random.js';
-import type { Learner } from './learner.js';
+import type { Lesson } from '../../../console/lessons/lesson.ts';
+import { numberOf } from '../../../console/lessons/lessons.ts';
+import type { ShellCommand } from '../../../console/lessons/set-up.ts';
+import { Random } from '../../store-simulation/random.ts';
+import type { Learner } from './learner.ts';
 
 /** These commands from other lessons change what a step does. */
 const strayCommands = ['start-controllers', 'start-encryption', 'compact', 'heal'].map(

@@ -2,12 +2,12 @@
 // servers. Time jumps to the next timer whenever the thread has nothing else to do.
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
-import { iterate } from '../../../playground/cluster/channel.js';
-import { MemberProgram } from '../../../playground/cluster/member-main.js';
-import { Supervisor } from '../../../playground/cluster/supervisor.js';
-import { Shell } from '../../../playground/shell/shell.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { iterate } from '../../../playground/cluster/channel.ts';
+import { MemberProgram } from '../../../playground/cluster/member-main.ts';
+import { Supervisor } from '../../../playground/cluster/supervisor.ts';
+import { Shell } from '../../../playground/shell/shell.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const hasPendingWork = (): boolean =>
   process.getActiveResourcesInfo().some((name) => /^(?:Immediate|FSReq|CloseReq)/.test(name));

@@ -1,10 +1,9 @@
-import { expect, it, jest } from '@jest/globals';
-import { leaderElection } from '../../../console/lessons/10-leader-election.js';
-import { Random } from '../../store-simulation/random.js';
+import { leaderElection } from '../../../console/lessons/10-leader-election.ts';
+import { Random } from '../../store-simulation/random.ts';
 
 // The server takes Math.random for its election timeouts when its module loads.
 jest.spyOn(Math, 'random').mockImplementation(new Random(1).next);
-const { Learner } = await import('./learner.js');
+const { Learner } = await import('./learner.ts');
 
 it(
   'lesson 10 repeats its write after an election that outlasts the first attempt',

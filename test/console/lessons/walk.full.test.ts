@@ -1,18 +1,17 @@
 // Runs every lesson with the real kubectl against a real cluster. Each command must complete its
 // own step and no other, and the line that sets a step up must work in bash.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.js';
-import { lessons, numberOf } from '../../../console/lessons/lessons.js';
-import { isTyped } from '../../../console/lessons/results.js';
-import { until } from '../../support/until.js';
-import { LearnProcess } from '../../support/servers/learn-process.js';
-import { Viewer, type ViewerStream } from '../viewer.js';
-import { LessonFollower } from './lesson-follower.js';
-import { storageOutputs } from './storage-outputs.js';
-import { itNeeding } from '../../support/needing.js';
+import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.ts';
+import { lessons, numberOf } from '../../../console/lessons/lessons.ts';
+import { isTyped } from '../../../console/lessons/results.ts';
+import { until } from '../../support/until.ts';
+import { LearnProcess } from '../../support/servers/learn-process.ts';
+import { Viewer, type ViewerStream } from '../viewer.ts';
+import { LessonFollower } from './lesson-follower.ts';
+import { storageOutputs } from './storage-outputs.ts';
+import { itNeeding } from '../../support/needing.ts';
 
 const timeoutMs = 120_000;
 const hasEtcdctl = spawnSync('etcdctl', ['version']).status === 0;

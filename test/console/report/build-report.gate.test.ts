@@ -1,10 +1,9 @@
 // Tests the content of failure reports, on a running cluster.
-import { expect, it } from '@jest/globals';
-import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.js';
-import { startWebhook } from '../../support/mock-servers/webhook-server.js';
-import { readReport } from '../../support/read-report.js';
-import { unpackReport } from '../../../console/report/packed-report.js';
-import { Viewer } from '../viewer.js';
+import { configMaps, controlledCluster } from '../../support/servers/controlled-cluster.ts';
+import { startWebhook } from '../../support/mock-servers/webhook-server.ts';
+import { readReport } from '../../support/read-report.ts';
+import { unpackReport } from '../../../console/report/packed-report.ts';
+import { Viewer } from '../viewer.ts';
 
 const state = controlledCluster({ enableTestControls: true });
 const secrets = '/api/v1/namespaces/default/secrets';

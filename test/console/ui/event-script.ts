@@ -1,7 +1,7 @@
 // A scripted sequence of console events from three members: ada creates a Deployment, a controller
 // updates its status, ben's update conflicts, and the leader fails and rejoins. Used to test the
 // UI, and to view it without a server.
-import type { ConsoleEvent, FieldChange, KeyChange } from '../../../console/events.js';
+import type { ConsoleEvent, FieldChange, KeyChange } from '../../../console/events.ts';
 
 export const scenarioStartMs = 1_790_000_000_000;
 const names = ['member-1', 'member-2', 'member-3'] as const;

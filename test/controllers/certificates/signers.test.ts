@@ -1,6 +1,5 @@
 // A member's role is a group together with both usages, and each of the two is refused by itself.
-import { expect, it } from '@jest/globals';
-import { validateCsrForSigner } from '../../../controllers/certificates/signers.js';
+import { validateCsrForSigner } from '../../../controllers/certificates/signers.ts';
 
 const request = {
   commonName: 'system:node:a',

@@ -1,8 +1,7 @@
 // Tests the CRD lifecycle (naming, establishing, deletion) at the REST layer, without HTTP.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { Discovery } from '../../../apiserver/http/endpoints/discovery.js';
-import { conditionOf, CrdFixture, crd, crdResource, isTrue, specOf } from '../crd-fixture.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { Discovery } from '../../../apiserver/http/endpoints/discovery.ts';
+import { conditionOf, CrdFixture, crd, crdResource, isTrue, specOf } from '../crd-fixture.ts';
 
 let fixture: CrdFixture;
 beforeEach(async () => {
@@ -163,7 +162,7 @@ describe('a CRD', () => {
     const { resources, types } = fixture.deps;
     resources.remove('example.com', 'widgets');
     types.delete('com.example.v1.Widget');
-    const { serveCrds: serveDefinitions } = await import('../../../apiserver/crd/crd-serving.js');
+    const { serveCrds: serveDefinitions } = await import('../../../apiserver/crd/crd-serving.ts');
     await serveDefinitions(fixture.deps, fixture.signal);
     expect((await fixture.create(fixture.widget('a', { size: 1 }))).metadata.uid).toBeDefined();
   });

@@ -1,7 +1,6 @@
 // Tests writes that were in flight when their CRD changed.
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { withStoreLatency } from '../../support/stores/store-latency.js';
-import { CrdFixture, crd, specOf } from '../crd-fixture.js';
+import { withStoreLatency } from '../../support/stores/store-latency.ts';
+import { CrdFixture, crd, specOf } from '../crd-fixture.ts';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

@@ -1,10 +1,9 @@
 // Tests the acceptance of a CRD's names while other CRDs are written.
-import { describe, expect, it } from '@jest/globals';
-import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
-import type { Txn, TxnResult, WatchBatch, WatchQuery } from '../../../store/index.js';
-import { txnOf } from '../../contracts/operations.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { conditionOf, CrdFixture, crd, crdResource, isTrue } from '../crd-fixture.js';
+import { StoreDecorator } from '../../../apiserver/storage/store-decorator.ts';
+import type { Txn, TxnResult, WatchBatch, WatchQuery } from '../../../store/index.ts';
+import { txnOf } from '../../contracts/operations.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { conditionOf, CrdFixture, crd, crdResource, isTrue } from '../crd-fixture.ts';
 
 class InterceptedStore extends StoreDecorator {
   /** Runs before each transaction that updates a CRD. */

@@ -1,9 +1,8 @@
 // Tests requests for custom resources that race with the deletion of their CRD.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { prefixEnd } from '../../../store/index.js';
-import { withStoreLatency } from '../../support/stores/store-latency.js';
-import { CrdFixture, crd, crdResource, specOf } from '../crd-fixture.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { prefixEnd } from '../../../store/index.ts';
+import { withStoreLatency } from '../../support/stores/store-latency.ts';
+import { CrdFixture, crd, crdResource, specOf } from '../crd-fixture.ts';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { computeAcceptedNames, crdNamesToJson } from '../../../controllers/crd/naming.js';
+import { computeAcceptedNames, crdNamesToJson } from '../../../controllers/crd/naming.ts';
 
 const none = { plural: '', singular: '', shortNames: [], kind: '', listKind: '', categories: [] };
 const namesOf = (word) => ({

@@ -1,13 +1,12 @@
 // Tests the CRD controllers of a former leader that keeps running beside those of its successor.
-import { expect, it } from '@jest/globals';
-import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
-import { alwaysLeading, type Leadership } from '../../../controllers/framework/leader-election.js';
-import { coreControllers, startControllers } from '../../../controllers/registry.js';
-import { StoreError, type KeyValueStore } from '../../../store/index.js';
-import { putOp, txnOf } from '../../contracts/operations.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { withStoreLatency } from '../../support/stores/store-latency.js';
-import { conditionOf, CrdFixture, crd, crdResource, isTrue } from '../crd-fixture.js';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.ts';
+import { alwaysLeading, type Leadership } from '../../../controllers/framework/leader-election.ts';
+import { coreControllers, startControllers } from '../../../controllers/registry.ts';
+import { StoreError, type KeyValueStore } from '../../../store/index.ts';
+import { putOp, txnOf } from '../../contracts/operations.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { withStoreLatency } from '../../support/stores/store-latency.ts';
+import { conditionOf, CrdFixture, crd, crdResource, isTrue } from '../crd-fixture.ts';
 
 /** Starts a term. Its leader never learns of a later one, but its fence then rejects its writes. */
 async function startTerm(inner: KeyValueStore): Promise<Leadership> {

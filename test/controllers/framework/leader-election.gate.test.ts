@@ -1,15 +1,14 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   raftLeadership,
   runWhileLeader,
   type Leadership,
-} from '../../../controllers/framework/leader-election.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { StoreError } from '../../../store/index.js';
-import { putOp, txnOf } from '../../contracts/operations.js';
-import { TestNodes, valueOf } from '../../store/member/test-nodes.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+} from '../../../controllers/framework/leader-election.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { StoreError } from '../../../store/index.ts';
+import { putOp, txnOf } from '../../contracts/operations.ts';
+import { TestNodes, valueOf } from '../../store/member/test-nodes.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 class FakeLeadership implements Omit<Leadership, 'fence'> {
   isLeader = false;

@@ -1,13 +1,12 @@
 // Tests lease-based leader election with a fake clock: there is at most one leader, a successor
 // takes over, and a leader steps down before its lease can expire.
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import {
   startLeaseElection,
   type LeaseLeadership,
-} from '../../../controllers/framework/lease-leader-election.js';
-import { StoreError, type KeyValueStore } from '../../../store/index.js';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+} from '../../../controllers/framework/lease-leader-election.ts';
+import { StoreError, type KeyValueStore } from '../../../store/index.ts';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const key = '/registry/leader';
 

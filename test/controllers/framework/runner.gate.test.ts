@@ -1,20 +1,19 @@
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { controllerReference } from '../../../apiserver/kinds/objects.js';
+import { controllerReference } from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
   reconcilerFor,
   warningEvent,
-} from '../../../controllers/framework/reconcile/reconciler.js';
-import { SimulatedClock } from '../../../controllers/framework/reconcile/simulated-clock.js';
-import { create, update, updateStatus } from '../../../controllers/framework/reconcile/writes.js';
-import { simulatedControllers } from '../../../simulation/registry.js';
+} from '../../../controllers/framework/reconcile/reconciler.ts';
+import { SimulatedClock } from '../../../controllers/framework/reconcile/simulated-clock.ts';
+import { create, update, updateStatus } from '../../../controllers/framework/reconcile/writes.ts';
+import { simulatedControllers } from '../../../simulation/registry.ts';
 import {
   contextOf,
   eventsOf,
   observed,
   pod,
   simulatedCluster,
-} from '../../support/servers/reconcile.js';
+} from '../../support/servers/reconcile.ts';
 
 const replicator = reconcilerFor({
   kind: 'ReplicaSet',

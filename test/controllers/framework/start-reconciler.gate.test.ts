@@ -1,10 +1,9 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { loopbackIdentity } from '../../../controllers/framework/client.js';
-import { startReconciler } from '../../../controllers/framework/reconcile/start-reconciler.js';
-import { update } from '../../../controllers/framework/reconcile/writes.js';
-import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { until } from '../../support/until.js';
+import { loopbackIdentity } from '../../../controllers/framework/client.ts';
+import { startReconciler } from '../../../controllers/framework/reconcile/start-reconciler.ts';
+import { update } from '../../../controllers/framework/reconcile/writes.ts';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { until } from '../../support/until.ts';
 
 let fixture;
 let failures;

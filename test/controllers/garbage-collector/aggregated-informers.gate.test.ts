@@ -1,12 +1,11 @@
 // Tests garbage collection with a model of an extension server that stores Widgets.
-import { describe, expect, it } from '@jest/globals';
-import { AggregatedInformers } from '../../../controllers/garbage-collector/aggregated-informers.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { configMap } from '../../support/objects/objects.js';
-import { dependentOf, secret, widget } from '../../support/objects/owners.js';
-import { openFixture } from '../restart-fixture.js';
-import { ExtensionModel, resource } from './extension-model.js';
+import { AggregatedInformers } from '../../../controllers/garbage-collector/aggregated-informers.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { dependentOf, secret, widget } from '../../support/objects/owners.ts';
+import { openFixture } from '../restart-fixture.ts';
+import { ExtensionModel, resource } from './extension-model.ts';
 
 async function open(state = {}) {
   const server = new ExtensionModel();

@@ -1,7 +1,6 @@
 // Tests how the garbage collector classifies the owners of an object.
-import { expect, it } from '@jest/globals';
-import { classifyOwners } from '../../../controllers/garbage-collector/classify-owners.js';
-import { absent, present, unknown } from '../../../controllers/framework/lookup.js';
+import { classifyOwners } from '../../../controllers/garbage-collector/classify-owners.ts';
+import { absent, present, unknown } from '../../../controllers/framework/lookup.ts';
 
 const inForeground = {
   deletionTimestamp: '2026-01-01T00:00:00Z',

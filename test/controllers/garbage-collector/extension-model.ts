@@ -1,6 +1,6 @@
 // A model of an extension server that stores Widgets.
 import { EventEmitter, on } from 'node:events';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
 
 export const resource = {
   isAggregated: true,

@@ -1,12 +1,11 @@
 // Tests the garbage collector's rules of safety. `settle(0)` shows that a step needs no timer.
-import { describe, expect, it, jest } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { toApiError } from '../../../apiserver/storage/index.js';
-import { StoreError } from '../../../store/index.js';
-import { InterruptedDeletions } from '../../../controllers/garbage-collector/interrupted-deletions.js';
-import { ItemClient } from '../../../controllers/garbage-collector/item-client.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { configMap, namespace, pod } from '../../support/objects/objects.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { toApiError } from '../../../apiserver/storage/index.ts';
+import { StoreError } from '../../../store/index.ts';
+import { InterruptedDeletions } from '../../../controllers/garbage-collector/interrupted-deletions.ts';
+import { ItemClient } from '../../../controllers/garbage-collector/item-client.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { configMap, namespace, pod } from '../../support/objects/objects.ts';
 import {
   dependentOf,
   held,
@@ -14,9 +13,9 @@ import {
   serving,
   widget,
   widgetCrd,
-} from '../../support/objects/owners.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { openFixture } from '../restart-fixture.js';
+} from '../../support/objects/owners.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { openFixture } from '../restart-fixture.ts';
 
 const widgets = 'example.com/widgets';
 const serve = (client, ...versions) =>

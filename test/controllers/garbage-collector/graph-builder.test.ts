@@ -1,10 +1,9 @@
 import { setMaxListeners } from 'node:events';
-import { expect, it, jest } from '@jest/globals';
-import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
-import { GraphBuilder } from '../../../controllers/garbage-collector/graph-builder.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { widget, widgetCrd } from '../../support/objects/owners.js';
-import { openFixture } from '../restart-fixture.js';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.ts';
+import { GraphBuilder } from '../../../controllers/garbage-collector/graph-builder.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { widget, widgetCrd } from '../../support/objects/owners.ts';
+import { openFixture } from '../restart-fixture.ts';
 
 const owner = { namespace: 'default' };
 

@@ -1,11 +1,10 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
-import { ItemClient } from '../../../controllers/garbage-collector/item-client.js';
-import { itemOf, resolveOwner } from '../../../controllers/garbage-collector/item.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { resource } from './extension-model.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.ts';
+import { ItemClient } from '../../../controllers/garbage-collector/item-client.ts';
+import { itemOf, resolveOwner } from '../../../controllers/garbage-collector/item.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { resource } from './extension-model.ts';
 
 const v2 = { ...resource, version: 'v2' };
 const unrelated = [

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { OwnerGraph } from '../../../controllers/garbage-collector/owner-graph.js';
+import { OwnerGraph } from '../../../controllers/garbage-collector/owner-graph.ts';
 
 const item = { id: 'shop/a', namespace: 'shop' };
 const sibling = { id: 'blog/a', namespace: 'blog' };

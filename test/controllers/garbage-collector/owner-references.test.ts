@@ -1,8 +1,7 @@
 // Tests garbage collection with ownerReferences that change, cross namespaces or name an unreadable
 // kind.
-import { beforeEach, expect, it } from '@jest/globals';
-import { mayHaveGcMetadata } from '../../../controllers/garbage-collector/owner-references.js';
-import { openFixture } from '../restart-fixture.js';
+import { mayHaveGcMetadata } from '../../../controllers/garbage-collector/owner-references.ts';
+import { openFixture } from '../restart-fixture.ts';
 
 let fixture;
 beforeEach(async () => {

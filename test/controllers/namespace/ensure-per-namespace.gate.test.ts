@@ -1,8 +1,7 @@
 // Tests the default ServiceAccount and the kube-root-ca.crt ConfigMap of each namespace.
 import { X509Certificate } from 'node:crypto';
-import { describe, expect, it } from '@jest/globals';
-import { ApiError, type KubeObject, type LocalClient } from '../../../cluster/index.js';
-import { namespaces, start } from '../../support/servers/cluster-in-process.js';
+import { ApiError, type KubeObject, type LocalClient } from '../../../cluster/index.ts';
+import { namespaces, start } from '../../support/servers/cluster-in-process.ts';
 
 const serviceAccount = (namespace: string) => ({
   apiVersion: 'v1',

@@ -1,20 +1,19 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { until } from '../../support/until.js';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
-import { startControllers } from '../../../controllers/registry.js';
-import type { Cluster } from '../../../cluster/index.js';
-import { connectEtcd, type KeyValueStore, type PutOp, type Txn } from '../../../store/index.js';
-import { namespaces, start, widgets } from '../../support/servers/cluster-in-process.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { EtcdProcess } from '../../support/programs/etcd-process.js';
-import { configMap } from '../../support/objects/objects.js';
-import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.js';
-import { withStoreLatency } from '../../support/stores/store-latency.js';
-import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.js';
-import { crd, CrdFixture, crdResource } from '../crd-fixture.js';
-import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
+import { until } from '../../support/until.ts';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.ts';
+import { startControllers } from '../../../controllers/registry.ts';
+import type { Cluster } from '../../../cluster/index.ts';
+import { connectEtcd, type KeyValueStore, type PutOp, type Txn } from '../../../store/index.ts';
+import { namespaces, start, widgets } from '../../support/servers/cluster-in-process.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { EtcdProcess } from '../../support/programs/etcd-process.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { RestFixture, type TestRequest } from '../../support/servers/rest-fixture.ts';
+import { withStoreLatency } from '../../support/stores/store-latency.ts';
+import { startWebhook, type WebhookServer } from '../../support/mock-servers/webhook-server.ts';
+import { crd, CrdFixture, crdResource } from '../crd-fixture.ts';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.ts';
 
 // Creates that race with namespace deletion must not leave objects in the deleted namespace.
 describe('namespace race', () => {

@@ -1,9 +1,8 @@
 // Unused ServiceAccount tokens from before 1.24 are invalidated after one year and deleted after
 // another. The test shortens the daily interval to a few milliseconds.
-import { expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../cluster/index.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { start } from '../../support/servers/cluster-in-process.js';
+import type { KubeObject } from '../../../cluster/index.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { start } from '../../support/servers/cluster-in-process.ts';
 
 const dayMs = 24 * 3600 * 1000;
 const secret = (name: string) => ({

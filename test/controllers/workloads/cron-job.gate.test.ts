@@ -1,9 +1,8 @@
-import { expect, test } from '@jest/globals';
-import { cronJobController } from '../../../controllers/workloads/cron-job/cron-job.js';
-import { lastTimeMs, nextTimeMs } from '../../../controllers/workloads/cron-job/times.js';
-import { parseSchedule } from '../../../apiserver/kinds/batch/cron-job/schedule.js';
-import { reconcile, startMs, timeAt } from '../../support/servers/reconcile.js';
-import { cronJob, job, ownedBy, summarize } from '../../support/objects/workloads.js';
+import { cronJobController } from '../../../controllers/workloads/cron-job/cron-job.ts';
+import { lastTimeMs, nextTimeMs } from '../../../controllers/workloads/cron-job/times.ts';
+import { parseSchedule } from '../../../apiserver/kinds/batch/cron-job/schedule.ts';
+import { reconcile, startMs, timeAt } from '../../support/servers/reconcile.ts';
+import { cronJob, job, ownedBy, summarize } from '../../support/objects/workloads.ts';
 
 test.each([
   ['*/15 * * * *', '2026-01-01T00:15:00Z', '2026-01-01T00:30:00Z'],

@@ -1,8 +1,7 @@
-import { expect, test } from '@jest/globals';
-import { daemonSetController } from '../../../controllers/workloads/daemon-set/daemon-set.js';
-import { targetNodeOf } from '../../../controllers/workloads/daemon-set/placement.js';
-import { reconcile, timeAt } from '../../support/servers/reconcile.js';
-import { daemonSet, ownedPod, podTemplate, revision } from '../../support/objects/workloads.js';
+import { daemonSetController } from '../../../controllers/workloads/daemon-set/daemon-set.ts';
+import { targetNodeOf } from '../../../controllers/workloads/daemon-set/placement.ts';
+import { reconcile, timeAt } from '../../support/servers/reconcile.ts';
+import { daemonSet, ownedPod, podTemplate, revision } from '../../support/objects/workloads.ts';
 
 const agent = (rollingUpdate = { maxUnavailable: 1 }, type = 'RollingUpdate') =>
   daemonSet('agent', {

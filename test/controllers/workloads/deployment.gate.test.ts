@@ -1,6 +1,5 @@
-import { expect, test } from '@jest/globals';
-import { deploymentController } from '../../../controllers/workloads/deployment/deployment.js';
-import { reconcile, timeAt } from '../../support/servers/reconcile.js';
+import { deploymentController } from '../../../controllers/workloads/deployment/deployment.ts';
+import { reconcile, timeAt } from '../../support/servers/reconcile.ts';
 import {
   deployment,
   ownedBy,
@@ -8,7 +7,7 @@ import {
   podTemplate,
   replicaSet,
   summarize,
-} from '../../support/objects/workloads.js';
+} from '../../support/objects/workloads.ts';
 
 const annotation = (name) => `deployment.kubernetes.io/${name}`;
 const rolling = (maxSurge, maxUnavailable) => ({

@@ -1,10 +1,9 @@
-import { expect, test } from '@jest/globals';
 import {
   jobController,
   ttlAfterFinishedController,
-} from '../../../controllers/workloads/job/job.js';
-import { reconcile, timeAt } from '../../support/servers/reconcile.js';
-import { job, ownedPod, summarize } from '../../support/objects/workloads.js';
+} from '../../../controllers/workloads/job/job.ts';
+import { reconcile, timeAt } from '../../support/servers/reconcile.ts';
+import { job, ownedPod, summarize } from '../../support/objects/workloads.ts';
 
 const finalizers = ['batch.kubernetes.io/job-tracking'];
 const indexKey = 'batch.kubernetes.io/job-completion-index';

@@ -1,6 +1,5 @@
-import { expect, test } from '@jest/globals';
-import { simulatedCluster } from '../../support/servers/reconcile.js';
-import { deployment } from '../../support/objects/workloads.js';
+import { simulatedCluster } from '../../support/servers/reconcile.ts';
+import { deployment } from '../../support/objects/workloads.ts';
 
 // Scheduling and starting the Pods would triple the time, and does not affect the limit.
 const cluster = simulatedCluster({ controllers: ['*', '-kube-scheduler'] });

@@ -1,8 +1,7 @@
-import { expect, test } from '@jest/globals';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { replicaSetController } from '../../../controllers/workloads/replica-set.js';
-import { contextOf, reconcile, timeAt } from '../../support/servers/reconcile.js';
-import { ownedPod, replicaSet, summarize } from '../../support/objects/workloads.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { replicaSetController } from '../../../controllers/workloads/replica-set.ts';
+import { contextOf, reconcile, timeAt } from '../../support/servers/reconcile.ts';
+import { ownedPod, replicaSet, summarize } from '../../support/objects/workloads.ts';
 
 const web = (replicas, spec = {}, metadata = {}) =>
   replicaSet('web', { replicas, ...spec }, metadata);

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { pruneHistory } from '../../../controllers/workloads/revisions.js';
+import { pruneHistory } from '../../../controllers/workloads/revisions.ts';
 
 it.each([
   [1, 2],

@@ -2,11 +2,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { eventsOf, pod, simulatedCluster } from '../../support/servers/reconcile.js';
-import { until } from '../../support/until.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { eventsOf, pod, simulatedCluster } from '../../support/servers/reconcile.ts';
+import { until } from '../../support/until.ts';
 import {
   daemonSet,
   deployment,
@@ -14,7 +13,7 @@ import {
   podTemplate,
   replicaSet,
   statefulSet,
-} from '../../support/objects/workloads.js';
+} from '../../support/objects/workloads.ts';
 
 const cluster = simulatedCluster();
 const pods = { apiVersion: 'v1', kind: 'Pod' };

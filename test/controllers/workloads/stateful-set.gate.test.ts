@@ -1,6 +1,5 @@
-import { expect, test } from '@jest/globals';
-import { statefulSetController } from '../../../controllers/workloads/stateful-set/stateful-set.js';
-import { reconcile, timeAt } from '../../support/servers/reconcile.js';
+import { statefulSetController } from '../../../controllers/workloads/stateful-set/stateful-set.ts';
+import { reconcile, timeAt } from '../../support/servers/reconcile.ts';
 import {
   claimTemplate,
   ownedBy,
@@ -9,7 +8,7 @@ import {
   revision,
   statefulSet,
   summarize,
-} from '../../support/objects/workloads.js';
+} from '../../support/objects/workloads.ts';
 
 const db = (replicas, spec = {}) => ({
   ...statefulSet('db', { replicas, template: podTemplate('db', { image: 'v2' }), ...spec }),

@@ -1,16 +1,15 @@
 // Sends seeded histories of writes of a custom resource to frontdesk and to kube-apiserver, and
 // compares the bytes of `spec` and `status` in each response, each read and each webhook's request.
 import { existsSync } from 'node:fs';
-import { expect } from '@jest/globals';
-import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { skipValue } from '../../../apiserver/apimachinery/json/metadata-offsets.js';
-import { Random } from '../../store-simulation/random.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { startWebhook } from '../../support/mock-servers/webhook-server.js';
-import { crd } from '../../support/objects/objects.js';
-import { until } from '../../support/until.js';
-import { realBinary, withOurServer, withRealServer } from '../fields/servers.js';
-import { itNeeding } from '../../support/needing.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
+import { skipValue } from '../../../apiserver/apimachinery/json/metadata-offsets.ts';
+import { Random } from '../../store-simulation/random.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { startWebhook } from '../../support/mock-servers/webhook-server.ts';
+import { crd } from '../../support/objects/objects.ts';
+import { until } from '../../support/until.ts';
+import { realBinary, withOurServer, withRealServer } from '../fields/servers.ts';
+import { itNeeding } from '../../support/needing.ts';
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const historyCount = 15;

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { startCluster } from '../../../cluster/index.js';
+import { startCluster } from '../../../cluster/index.ts';
 
 /** The controllers under comparison, by the names that both implementations use. */
 const comparedControllers = [

@@ -3,13 +3,12 @@
 import { readdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { afterAll, expect, test } from '@jest/globals';
-import { until } from '../../support/until.js';
-import { replicaSet, service } from '../../support/objects/workloads.js';
-import { missingPrograms, startClusters } from './clusters.js';
-import { snapshotter } from './snapshot.js';
-import { create, refTo } from './steps.js';
-import { describeNeeding } from '../../support/needing.js';
+import { until } from '../../support/until.ts';
+import { replicaSet, service } from '../../support/objects/workloads.ts';
+import { missingPrograms, startClusters } from './clusters.ts';
+import { snapshotter } from './snapshot.ts';
+import { create, refTo } from './steps.ts';
+import { describeNeeding } from '../../support/needing.ts';
 
 /** Only a failing step takes this long, so the value allows for a slow machine. */
 const stepTimeoutMs = Number(process.env['STEP_TIMEOUT_MS'] ?? 60_000);

@@ -1,7 +1,7 @@
 // Builds a scenario from random combinations of fields. Its cases share one namespace and take each
 // step together, so that many cases cost about as much as one.
 import * as fc from 'fast-check';
-import { together } from './steps.js';
+import { together } from './steps.ts';
 
 const seed = Number(process.env['CONTROLLERS_SEED'] ?? 1);
 

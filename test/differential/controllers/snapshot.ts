@@ -1,8 +1,8 @@
 // Reads the objects and Events of a namespace, without what differs between two correct runs:
 // UIDs, recent times, addresses, hashes, generated names and the choice of Node.
 
-import { sortKeys } from '../../../controllers/workloads/pods.js';
-import { systemClock } from '../../../runtime/time/clock.js';
+import { sortKeys } from '../../../controllers/workloads/pods.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
 
 export const apiVersions = {
   ControllerRevision: 'apps/v1',

@@ -1,8 +1,8 @@
 // The steps from which scenarios are built. A step is a function of `{ cluster, client, namespace }`
 // that runs once in each cluster. The clusters are compared after every step.
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../support/until.js';
-import { apiVersions } from './snapshot.js';
+import { until } from '../../support/until.ts';
+import { apiVersions } from './snapshot.ts';
 
 const clusterScoped = ['Node', 'PersistentVolume', 'StorageClass'];
 

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { loadAll } from 'js-yaml';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { until } from '../../support/until.js';
-import { baseObjects, podSpec } from './base-objects.js';
-import { linkSchemas } from './schema.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { until } from '../../support/until.ts';
+import { baseObjects, podSpec } from './base-objects.ts';
+import { linkSchemas } from './schema.ts';
 
 const objectsDir = new URL('../../../../test/differential/fields/objects/', import.meta.url);
 

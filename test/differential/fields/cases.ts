@@ -1,8 +1,8 @@
 // Draws the cases. A case is `{ part, base, verb, subresource, changes }`, and each of its changes
 // gives a value to the field at the end of some steps.
-import { seededRandom } from '../../store/consensus/raft/simulation.js';
-import { nextSteps, walk } from './schema.js';
-import { minimalValue, removeField, valuesFor } from './values.js';
+import { seededRandom } from '../../store/consensus/raft/simulation.ts';
+import { nextSteps, walk } from './schema.ts';
+import { minimalValue, removeField, valuesFor } from './values.ts';
 
 const patchVerbs = ['json', 'merge', 'strategic'];
 const applyVerbs = ['apply', 'apply-as-other', 'apply-with-force'];

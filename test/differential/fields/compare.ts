@@ -1,10 +1,10 @@
-import { discoverBases } from './bases.js';
-import { drawCases, namedCase } from './cases.js';
-import { explainDifference } from './known-difference-matching.js';
-import { knownDifferences } from './known-differences.js';
-import { Report } from './report.js';
-import { findDifferences } from './responses.js';
-import { createRunner, withOurServer, withRealServer } from './servers.js';
+import { discoverBases } from './bases.ts';
+import { drawCases, namedCase } from './cases.ts';
+import { explainDifference } from './known-difference-matching.ts';
+import { knownDifferences } from './known-differences.ts';
+import { Report } from './report.ts';
+import { findDifferences } from './responses.ts';
+import { createRunner, withOurServer, withRealServer } from './servers.ts';
 
 const concurrency = 8;
 

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
-import { expect } from '@jest/globals';
-import { compareServers } from './compare.js';
-import { realBinary } from './servers.js';
-import { itNeeding } from '../../support/needing.js';
+import { compareServers } from './compare.ts';
+import { realBinary } from './servers.ts';
+import { itNeeding } from '../../support/needing.ts';
 
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
 const count = Number(process.env.FIELD_CASES ?? 3000);

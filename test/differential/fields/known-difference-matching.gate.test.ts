@@ -1,7 +1,6 @@
 // Checks that an entry explains kube-apiserver's bug, and not a fault of frontdesk beside it.
-import { expect, it } from '@jest/globals';
-import { explainDifference } from './known-difference-matching.js';
-import { findDifferences } from './responses.js';
+import { explainDifference } from './known-difference-matching.ts';
+import { findDifferences } from './responses.ts';
 
 const empty = { result: [], warnings: [], causes: [], text: [] };
 const accepted = (...result) => ({ ...empty, verdict: ['accepted'], code: ['200'], result });

@@ -11,8 +11,8 @@
 //                             it explains no other line. If it has neither, it explains all.
 //   normalize                 A line is explained only if the other server has one that is equal to
 //                             it after this function.
-import { pathOf } from './cases.js';
-import { knownDifferences } from './known-differences.js';
+import { pathOf } from './cases.ts';
+import { knownDifferences } from './known-differences.ts';
 
 const matches = (pattern, text) => pattern === undefined || pattern.test(text);
 

@@ -1,7 +1,7 @@
 // The differences that stay, because kube-apiserver's response is a bug or prints its internals.
 // docs/reference/compatibility.md and ../README.md list them for readers.
 // known-difference-matching.ts explains an entry.
-import { removeField } from './values.js';
+import { removeField } from './values.ts';
 
 const apply = /^apply/;
 const microTime = '2020-01-02T03:04:05.000006Z';

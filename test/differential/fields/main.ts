@@ -1,6 +1,6 @@
 // Prints each difference that is not listed, and then the agreement. See ../README.md.
 import assert from 'node:assert/strict';
-import { compareServers } from './compare.js';
+import { compareServers } from './compare.ts';
 
 const [seed, count, only] = process.argv.slice(2);
 assert(/^\d+ \d+$/.test(`${seed} ${count}`), 'usage: main.js SEED COUNT [LABEL_PATTERN]');

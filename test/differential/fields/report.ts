@@ -1,7 +1,7 @@
 // Counts how often the two servers agree, for each part of the cases and each aspect.
-import { describeCase, isCoreKind } from './cases.js';
-import { explainDifference } from './known-difference-matching.js';
-import { aspects, comparableAspects, findDifferences } from './responses.js';
+import { describeCase, isCoreKind } from './cases.ts';
+import { explainDifference } from './known-difference-matching.ts';
+import { aspects, comparableAspects, findDifferences } from './responses.ts';
 
 export const groupOf = ({ part, base }) =>
   part !== 'one field' ? part : isCoreKind(base.kind) ? 'Pod, Service, ConfigMap' : 'other kinds';

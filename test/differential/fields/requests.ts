@@ -1,8 +1,8 @@
 // Turns a case into a dry-run request.
 import { isDeepStrictEqual } from 'node:util';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { siblingRules } from './base-objects.js';
-import { clone, duplicateItem, minimalValue, removeField } from './values.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { siblingRules } from './base-objects.ts';
+import { clone, duplicateItem, minimalValue, removeField } from './values.ts';
 
 /** Creates the field at the end of the steps and what it needs, and returns its parent. */
 function prepareField(object, steps) {

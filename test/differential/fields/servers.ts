@@ -2,14 +2,14 @@
 import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.js';
-import { EtcdProcess } from '../../support/programs/etcd-process.js';
-import { withRealApiServer } from '../../support/programs/real-apiserver.js';
-import { ServerProcess } from '../../support/servers/server-process.js';
-import { prepareNamespace, storeBase } from './bases.js';
-import { requestFor, send } from './requests.js';
-import { summarize } from './responses.js';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { EnvtestCertificates } from '../../support/certificates/envtest-certificates.ts';
+import { EtcdProcess } from '../../support/programs/etcd-process.ts';
+import { withRealApiServer } from '../../support/programs/real-apiserver.ts';
+import { ServerProcess } from '../../support/servers/server-process.ts';
+import { prepareNamespace, storeBase } from './bases.ts';
+import { requestFor, send } from './requests.ts';
+import { summarize } from './responses.ts';
 
 const sharedFlags = {
   'service-cluster-ip-range': '10.0.0.0/16',

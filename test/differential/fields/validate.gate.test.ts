@@ -1,11 +1,10 @@
 // `validate` and the server must agree on generated creates. VALIDATE_CASES sets their number.
-import { expect, it } from '@jest/globals';
-import { checkFile } from '../../../client/diagnostics/check-file.js';
-import { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
-import { discoverBases, prepareNamespace } from './bases.js';
-import { describeCase, drawCreateCases } from './cases.js';
-import { requestFor, send } from './requests.js';
-import { withOurServer } from './servers.js';
+import { checkFile } from '../../../client/diagnostics/check-file.ts';
+import { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
+import { discoverBases, prepareNamespace } from './bases.ts';
+import { describeCase, drawCreateCases } from './cases.ts';
+import { requestFor, send } from './requests.ts';
+import { withOurServer } from './servers.ts';
 
 const count = Number(process.env.VALIDATE_CASES ?? 2000);
 const seed = Number(process.env.PROPERTY_SEED ?? 1);

@@ -1,6 +1,6 @@
 // The values that the cases give to a field. The first of each list is valid in most places.
-import { microTime, minimalFields, time, uid } from './base-objects.js';
-import { mapKey } from './schema.js';
+import { microTime, minimalFields, time, uid } from './base-objects.ts';
+import { mapKey } from './schema.ts';
 
 /** Unlike structuredClone, this drops undefined fields and copies a shared value for each use. */
 export const clone = (value) => JSON.parse(JSON.stringify(value));

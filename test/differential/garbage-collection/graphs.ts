@@ -1,8 +1,8 @@
 // Generates graphs of owners, and creates them. Each object has a unique name, and the number of its
 // graph as a label. A graph has its own namespaces and CRDs, which can be owners and dependents too.
-import { configMap, crd, namespace } from '../../support/objects/objects.js';
-import { held, secret, widget } from '../../support/objects/owners.js';
-import { until } from '../../support/until.js';
+import { configMap, crd, namespace } from '../../support/objects/objects.ts';
+import { held, secret, widget } from '../../support/objects/owners.ts';
+import { until } from '../../support/until.ts';
 
 const graphCount = 40;
 const chainCount = 12;

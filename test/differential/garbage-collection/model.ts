@@ -7,7 +7,7 @@
 // over frontdesk. Each use of `isReference` is a row in ../README.md or
 // docs/reference/compatibility.md.
 import { isDeepStrictEqual } from 'node:util';
-import { Random } from '../../store-simulation/random.js';
+import { Random } from '../../store-simulation/random.ts';
 
 const policyFinalizers = { Orphan: 'orphan', Foreground: 'foregroundDeletion' };
 const contentFinalizers = {

@@ -1,8 +1,8 @@
 // Generates the rounds of the comparison. A round either changes a CRD that all graphs share, or has
 // at most one action for each graph. An action has a request, and its effect on a node of the model.
-import { crd } from '../../support/objects/objects.js';
-import { held, widgetCrd } from '../../support/objects/owners.js';
-import { until } from '../../support/until.js';
+import { crd } from '../../support/objects/objects.ts';
+import { held, widgetCrd } from '../../support/objects/owners.ts';
+import { until } from '../../support/until.ts';
 import {
   createGraph,
   createObject,
@@ -10,8 +10,8 @@ import {
   policies,
   randomReference,
   withUid,
-} from './graphs.js';
-import { afterDelete, withoutFinalizer } from './model.js';
+} from './graphs.ts';
+import { afterDelete, withoutFinalizer } from './model.ts';
 
 function widgetVersion(name, fields, options) {
   const properties = Object.fromEntries(fields.map((field) => [field, { type: 'string' }]));

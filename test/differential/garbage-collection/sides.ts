@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { connect } from '../../../client/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { configMap } from '../../support/objects/objects.js';
-import { dependentOf } from '../../support/objects/owners.js';
-import { ServerProcess } from '../../support/servers/server-process.js';
-import { until } from '../../support/until.js';
-import { realBinary } from '../fields/servers.js';
+import { connect } from '../../../client/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { configMap } from '../../support/objects/objects.ts';
+import { dependentOf } from '../../support/objects/owners.ts';
+import { ServerProcess } from '../../support/servers/server-process.ts';
+import { until } from '../../support/until.ts';
+import { realBinary } from '../fields/servers.ts';
 
 function ignoreNotFound(error) {
   if (error.code !== 404) throw error;

@@ -1,13 +1,12 @@
 // Compares the simulated kubelet, in strict mode and with realistic timing, with the recording of a
 // real one.
-import { beforeAll, describe, expect, it } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { startCluster } from '../../../cluster/index.js';
-import { frozenClock } from '../../support/clocks/frozen-clock.js';
-import { realNode } from '../../support/programs/real-kubelet.js';
-import { observe } from './observe.js';
-import { fixtures, scenarios } from './scenarios.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { frozenClock } from '../../support/clocks/frozen-clock.ts';
+import { realNode } from '../../support/programs/real-kubelet.ts';
+import { observe } from './observe.ts';
+import { fixtures, scenarios } from './scenarios.ts';
 
 const path = new URL('../../../../test/differential/kubelet/recording.json', import.meta.url);
 const recording = JSON.parse(readFileSync(path, 'utf8'));

@@ -1,5 +1,5 @@
 // Runs one scenario, and reduces the Pod's statuses and Events to what two kubelets can agree on.
-import { changeAfterSeconds } from './scenarios.js';
+import { changeAfterSeconds } from './scenarios.ts';
 
 /** For example, `Running, not ready: Completed:0 CrashLoopBackOff*2`. */
 function summarize({ phase, conditions = [], ...status }) {

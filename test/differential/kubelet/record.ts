@@ -4,10 +4,10 @@
 //   KUBE_BIN_DIR=/path/to/bin node dist/test/differential/kubelet/record.js [NAME...]
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '../../../cluster/index.js';
-import { runIsolated, startRealKubelet } from '../../support/programs/real-kubelet.js';
-import { observe } from './observe.js';
-import { fixtures, scenarios } from './scenarios.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { runIsolated, startRealKubelet } from '../../support/programs/real-kubelet.ts';
+import { observe } from './observe.ts';
+import { fixtures, scenarios } from './scenarios.ts';
 
 async function record(names) {
   const cluster = await startCluster();

@@ -1,6 +1,6 @@
 // The Pods that run on both a real kubelet and the simulated one. None has a behavior: the spec
 // alone tells what happens.
-import { busyboxImage, realPodFields } from '../../support/programs/real-kubelet.js';
+import { busyboxImage, realPodFields } from '../../support/programs/real-kubelet.ts';
 
 /** Without a command, the image runs until SIGTERM and then exits with code 0. */
 const app = (fields = {}) => ({ name: 'app', image: busyboxImage, ...fields });

@@ -2,7 +2,7 @@
 // the cases whose answers contain it, such as `cases 0-2 7`.
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { directory, generateGroups } from './topics.js';
+import { directory, generateGroups } from './topics.ts';
 
 export const digestOf = (text) => createHash('sha256').update(text).digest('hex').slice(0, 8);
 

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { replayHistory } from './histories/replay.js';
-import { histories, historiesByFile } from './histories/topics.js';
-import { directory } from './topics.js';
+import { replayHistory } from './histories/replay.ts';
+import { histories, historiesByFile } from './histories/topics.ts';
+import { directory } from './topics.ts';
 
 for (const topic of histories.filter(({ quickCases }) => quickCases !== undefined))
   it(`the server answers as kube-apiserver does for a sample of ${topic.title}`, async () => {

@@ -1,7 +1,7 @@
 // Sends a topic's cases to a server, and reduces each response to lines of text.
 import assert from 'node:assert/strict';
-import { digestOf } from './answers.js';
-import { generateGroups, withChanges } from './topics.js';
+import { digestOf } from './answers.ts';
+import { generateGroups, withChanges } from './topics.ts';
 
 /** The settings of the two servers that a topic can name. */
 export const servers = {

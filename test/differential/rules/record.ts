@@ -1,18 +1,18 @@
 // Records the answers of the kube-apiserver in KUBE_BIN_DIR to the topics that are new or changed.
 // A history is recorded if it is new, or if the argument, a pattern, matches its title.
 import assert from 'node:assert/strict';
-import { withRealServer } from '../fields/servers.js';
+import { withRealServer } from '../fields/servers.ts';
 import {
   digestOfCases,
   digestOfTopic,
   packAnswers,
   readRecordings,
   writeRecordings,
-} from './answers.js';
-import { observeRealServer } from './histories/real-server.js';
-import { histories, historiesByFile } from './histories/topics.js';
-import { observe, servers, warningsOf } from './observe.js';
-import { readTopics, topicFiles } from './topics.js';
+} from './answers.ts';
+import { observeRealServer } from './histories/real-server.ts';
+import { histories, historiesByFile } from './histories/topics.ts';
+import { observe, servers, warningsOf } from './observe.ts';
+import { readTopics, topicFiles } from './topics.ts';
 
 const methods = { create: 'POST', update: 'PUT', delete: 'DELETE' };
 

@@ -1,15 +1,15 @@
 // Sends the cases to frontdesk in this process, and compares its answers with the recorded ones.
 import assert from 'node:assert/strict';
-import { cellValueAt } from '../../../apiserver/kinds/columns/duration.js';
-import { AdmissionChain } from '../../../apiserver/admission/chain.js';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { customResourceDefinition } from '../../../apiserver/crd/crd-strategy.js';
-import { builtInKinds } from '../../../apiserver/kinds/built-in-kinds.js';
-import { Release } from '../../../apiserver/releases/release.js';
-import { RestFixture } from '../../support/servers/rest-fixture.js';
-import { digestOfTopic, unpackAnswers } from './answers.js';
-import { findUnknownDifference } from './known-differences.js';
-import { observe, servers } from './observe.js';
+import { cellValueAt } from '../../../apiserver/kinds/columns/duration.ts';
+import { AdmissionChain } from '../../../apiserver/admission/chain.ts';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { customResourceDefinition } from '../../../apiserver/crd/crd-strategy.ts';
+import { builtInKinds } from '../../../apiserver/kinds/built-in-kinds.ts';
+import { Release } from '../../../apiserver/releases/release.ts';
+import { RestFixture } from '../../support/servers/rest-fixture.ts';
+import { digestOfTopic, unpackAnswers } from './answers.ts';
+import { findUnknownDifference } from './known-differences.ts';
+import { observe, servers } from './observe.ts';
 
 const releases = {};
 

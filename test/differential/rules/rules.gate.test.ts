@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { readRecordings } from './answers.js';
-import { replay } from './replay.js';
-import { readTopics, topicFiles } from './topics.js';
+import { readRecordings } from './answers.ts';
+import { replay } from './replay.ts';
+import { readTopics, topicFiles } from './topics.ts';
 
 describe.each(topicFiles)('the rules for %s', (file) => {
   const recordings = readRecordings(file);

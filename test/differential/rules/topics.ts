@@ -1,8 +1,8 @@
 // Reads the topics and generates their cases. ../README.md describes the fields of a topic.
 import { readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
-import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { clone } from '../fields/values.js';
+import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { clone } from '../fields/values.ts';
 
 export const directory = new URL('../../../../test/differential/rules/', import.meta.url);
 

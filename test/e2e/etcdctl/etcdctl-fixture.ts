@@ -2,7 +2,7 @@
 // background.
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import type { Script } from './scripts.js';
+import type { Script } from './scripts.ts';
 
 export interface EtcdctlResult {
   readonly code: number;

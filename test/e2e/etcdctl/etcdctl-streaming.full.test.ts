@@ -1,9 +1,8 @@
 // Tests long-running etcdctl commands: watches, locks, elections, lease keep-alives and mirrors.
 // Each case runs against both frontdesk and etcd.
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { EtcdProcess, frontdeskEtcd } from '../../support/programs/etcd-process.js';
-import { EtcdctlFixture } from './etcdctl-fixture.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, frontdeskEtcd } from '../../support/programs/etcd-process.ts';
+import { EtcdctlFixture } from './etcdctl-fixture.ts';
 
 const programs = [
   ['frontdesk etcd', frontdeskEtcd],

@@ -1,9 +1,8 @@
 // Runs the same etcdctl commands against frontdesk and etcd, and compares the output.
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { EtcdProcess, frontdeskEtcd } from '../../support/programs/etcd-process.js';
-import { EtcdctlFixture } from './etcdctl-fixture.js';
-import { scripts } from './scripts.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, frontdeskEtcd } from '../../support/programs/etcd-process.ts';
+import { EtcdctlFixture } from './etcdctl-fixture.ts';
+import { scripts } from './scripts.ts';
 
 /** Lowers the bcrypt cost, because every authenticated command requests a token. */
 const cheapHashes = ['--bcrypt-cost=4'];

@@ -1,9 +1,8 @@
 // Members that start with their old data after the cluster has gone on without them.
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { runCommand } from '../../support/servers/server-process.js';
-import { until } from '../../support/until.js';
-import { JoinedCluster } from './joined-cluster.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { runCommand } from '../../support/servers/server-process.ts';
+import { until } from '../../support/until.ts';
+import { JoinedCluster } from './joined-cluster.ts';
 
 async function stoppedCluster() {
   const cluster = new JoinedCluster();

@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ApiClient } from '../../../client/api-client.js';
-import { HttpTransport } from '../../../client/transport/http-transport.js';
-import { readClientConfig } from '../../../client/transport/kubeconfig-loader.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { program } from '../../support/program.js';
-import { runCommand } from '../../support/servers/server-process.js';
-import { until } from '../../support/until.js';
+import { ApiClient } from '../../../client/api-client.ts';
+import { HttpTransport } from '../../../client/transport/http-transport.ts';
+import { readClientConfig } from '../../../client/transport/kubeconfig-loader.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { program } from '../../support/program.ts';
+import { runCommand } from '../../support/servers/server-process.ts';
+import { until } from '../../support/until.ts';
 
 class MemberProcess {
   output = '';

@@ -1,9 +1,9 @@
 // Starts a cluster and its load balancer on machines, with the commands of the manual.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { sectionCommands } from '../../docs/run-procedure.js';
-import { until } from '../../support/until.js';
-import { balancerAddress } from './machines.js';
+import { sectionCommands } from '../../docs/run-procedure.ts';
+import { until } from '../../support/until.ts';
+import { balancerAddress } from './machines.ts';
 
 export async function startBalancer(hub, machines) {
   const [a] = machines;

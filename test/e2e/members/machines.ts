@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished } from '../../support/cleanup.js';
-import { describeNeeding } from '../../support/needing.js';
-import { program } from '../../support/program.js';
-import { until } from '../../support/until.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { describeNeeding } from '../../support/needing.ts';
+import { program } from '../../support/program.ts';
+import { until } from '../../support/until.ts';
 
 const check =
   'ip link add name b0 type bridge && ip link add name v0 type veth && haproxy -v && python3 -V && faketime -v';

@@ -4,10 +4,9 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { JoinedCluster } from './joined-cluster.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { JoinedCluster } from './joined-cluster.ts';
 
 const secrets = '/api/v1/namespaces/default/secrets';
 

@@ -3,10 +3,9 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
-import { runCli } from '../../cli/in-process.js';
-import { useFiles } from '../../support/use-files.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-recovery-'));
 const pathOf = (name) => join(root, name);

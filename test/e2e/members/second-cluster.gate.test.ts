@@ -1,9 +1,8 @@
 // The first member starts without its data. Its peers use the cluster's CA, which it no longer has.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { JoinedCluster } from './joined-cluster.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { JoinedCluster } from './joined-cluster.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const refusal = 'another member expects a member of its cluster at this peer URL';

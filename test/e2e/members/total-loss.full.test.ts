@@ -3,12 +3,11 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from '@jest/globals';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { etcdutl } from '../../support/programs/etcd-process.js';
-import { until } from '../../support/until.js';
-import { formCluster, startBalancer } from './machine-cluster.js';
-import { balancerAddress, createMachines, describeWithMachines } from './machines.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { etcdutl } from '../../support/programs/etcd-process.ts';
+import { until } from '../../support/until.ts';
+import { formCluster, startBalancer } from './machine-cluster.ts';
+import { balancerAddress, createMachines, describeWithMachines } from './machines.ts';
 
 const password = 'made-up-password';
 const encryptionKey = randomBytes(32);

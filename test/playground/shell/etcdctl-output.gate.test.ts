@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { formatOutput } from '../../../playground/shell/etcdctl/output.js';
+import { formatOutput } from '../../../playground/shell/etcdctl/output.ts';
 
 it.each([
   [Infinity, ['| A | B | C |', '| 1 | 2 | 3 |']],

@@ -4,17 +4,16 @@ import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { iterate } from '../../../playground/cluster/channel.js';
-import { serveEtcdCall } from '../../../playground/cluster/etcd-service.js';
-import { commands } from '../../../playground/shell/etcdctl/commands.js';
-import { Shell } from '../../../playground/shell/shell.js';
-import type { ShellHost } from '../../../playground/shell/types.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { TestNodes } from '../../store/member/test-nodes.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { startEtcdCluster } from '../../support/programs/etcd-process.js';
-import { until } from '../../support/until.js';
+import { iterate } from '../../../playground/cluster/channel.ts';
+import { serveEtcdCall } from '../../../playground/cluster/etcd-service.ts';
+import { commands } from '../../../playground/shell/etcdctl/commands.ts';
+import { Shell } from '../../../playground/shell/shell.ts';
+import type { ShellHost } from '../../../playground/shell/types.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { TestNodes } from '../../store/member/test-nodes.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { startEtcdCluster } from '../../support/programs/etcd-process.ts';
+import { until } from '../../support/until.ts';
 
 /** The real etcdctl waits for a quorum without a limit. The page's fails after its timeout. */
 const waits = 'waits';

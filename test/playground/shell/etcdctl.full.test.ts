@@ -4,14 +4,13 @@ import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { iterate } from '../../../playground/cluster/channel.js';
-import { serveEtcdCall } from '../../../playground/cluster/etcd-service.js';
-import { Shell } from '../../../playground/shell/shell.js';
-import type { ShellHost } from '../../../playground/shell/types.js';
-import { runEtcd } from '../../store/etcd-server/running-etcd.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { until } from '../../support/until.js';
+import { iterate } from '../../../playground/cluster/channel.ts';
+import { serveEtcdCall } from '../../../playground/cluster/etcd-service.ts';
+import { Shell } from '../../../playground/shell/shell.ts';
+import type { ShellHost } from '../../../playground/shell/types.ts';
+import { runEtcd } from '../../store/etcd-server/running-etcd.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { until } from '../../support/until.ts';
 
 async function openStore() {
   const store = await runEtcd();

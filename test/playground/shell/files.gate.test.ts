@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { Files, maxStoredBytes } from '../../../playground/shell/files.js';
+import { Files, maxStoredBytes } from '../../../playground/shell/files.ts';
 
 it('Files.write keeps the old file if the new content does not fit', () => {
   const files = new Files();

@@ -1,6 +1,5 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:crypto';
-import { expect, it } from '@jest/globals';
-import { isSameKey } from '../../../runtime/collections/is-same-key.js';
+import { isSameKey } from '../../../runtime/collections/is-same-key.ts';
 
 const ecKeys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' });
 

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { TtlCache } from '../../../runtime/collections/ttl-cache.js';
+import { TtlCache } from '../../../runtime/collections/ttl-cache.ts';
 
 it('expires an entry by the injected clock, and caches nothing without a TTL', () => {
   let nowMs = 0;

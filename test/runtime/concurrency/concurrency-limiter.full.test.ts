@@ -1,7 +1,6 @@
 // Tests queueing and fairness under heavy load.
 import { setMaxListeners } from 'node:events';
-import { expect, it } from '@jest/globals';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.ts';
 
 it('rejects calls beyond 10,000 queued and keeps serving the queue', async () => {
   const end = new AbortController();

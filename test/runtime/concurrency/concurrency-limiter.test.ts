@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.js';
+import { ConcurrencyLimiter } from '../../../runtime/concurrency/concurrency-limiter.ts';
 
 const from = (address: string, connection = 'a') => ({
   key: address,

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { inParallel } from '../../../runtime/concurrency/in-parallel.js';
+import { inParallel } from '../../../runtime/concurrency/in-parallel.ts';
 
 it('inParallel closes its items after a failure', async () => {
   const items = (function* () {

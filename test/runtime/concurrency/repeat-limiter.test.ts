@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { createRepeatLimiter } from '../../../runtime/concurrency/repeat-limiter.js';
+import { createRepeatLimiter } from '../../../runtime/concurrency/repeat-limiter.ts';
 
 it.each([60_000, -60_000])(
   'a repeat limiter accepts a key again when the clock has moved by %d ms',

@@ -1,7 +1,6 @@
 // Tests how the work queue retries and reports items that keep failing.
-import { expect, it } from '@jest/globals';
-import { WorkQueue } from '../../../runtime/concurrency/work-queue.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { WorkQueue } from '../../../runtime/concurrency/work-queue.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 it('reports a persistently failing item once, with its key', async () => {
   const clock = new SteppedClock(0);

@@ -2,7 +2,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from '@jest/globals';
 
 const rootUrl = new URL('../../../../', import.meta.url);
 const root = fileURLToPath(rootUrl);

@@ -1,13 +1,12 @@
 // Asks git what it would stage after frontdesk has written into a project.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { expect, it, jest } from '@jest/globals';
-import { startCluster } from '../../../cluster/index.js';
-import { ignoreInGit } from '../../../runtime/files/git-ignore.js';
-import { startStore } from '../../../store/start-store.js';
-import { runCli } from '../../cli/in-process.js';
-import { until } from '../../support/until.js';
-import { useFiles } from '../../support/use-files.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { ignoreInGit } from '../../../runtime/files/git-ignore.ts';
+import { startStore } from '../../../store/start-store.ts';
+import { runCli } from '../../cli/in-process.ts';
+import { until } from '../../support/until.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 function listUntracked(): string[] {
   execFileSync('git', ['init', '--quiet'], { env: process.env });

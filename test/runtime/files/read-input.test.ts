@@ -2,19 +2,18 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { readCredentials } from '../../../apiserver/kubeconfig/connection.js';
-import { readKubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.js';
-import { Command } from '../../../checkers/command.js';
-import { startCluster } from '../../../cluster/index.js';
+import { readCredentials } from '../../../apiserver/kubeconfig/connection.ts';
+import { readKubeconfig } from '../../../apiserver/kubeconfig/kubeconfig.ts';
+import { Command } from '../../../checkers/command.ts';
+import { startCluster } from '../../../cluster/index.ts';
 import {
   maxInputBytes,
   maxSettingsBytes,
   readInputFile,
   readInputStream,
-} from '../../../runtime/files/read-input.js';
-import { useCli } from '../../cli/in-process.js';
-import { TestServer } from '../../support/servers/running-server.js';
+} from '../../../runtime/files/read-input.ts';
+import { useCli } from '../../cli/in-process.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-input-'));
 afterAll(() => {

@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { expect, it, jest } from '@jest/globals';
-import { writeOutput } from '../../../runtime/files/write-output.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { useFiles } from '../../support/use-files.js';
+import { writeOutput } from '../../../runtime/files/write-output.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 const write = (path, contents = 'new') => writeOutput(path, contents, { holdsSecrets: false });
 const writeSecret = (path) => writeOutput(path, 'key', { holdsSecrets: true });

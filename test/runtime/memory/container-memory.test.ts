@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
 import {
   estimateUsedBytes,
   readCgroupLimitBytes,
-} from '../../../runtime/memory/container-memory.js';
+} from '../../../runtime/memory/container-memory.ts';
 
 const v1 = '4:memory:/docker/a\n0::/\n';
 const v2 = '0::/pod/a\n';

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { totalmem } from 'node:os';
-import { expect, it } from '@jest/globals';
 
 const moduleUrl = new URL('../../../runtime/memory/heap-limit.js', import.meta.url);
 const program = `console.log((await import('${moduleUrl.href}')).readHeapLimitBytes() / 2 ** 20)`;

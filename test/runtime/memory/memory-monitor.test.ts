@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { MemoryMonitor } from '../../../runtime/memory/memory-monitor.js';
-import { Memory, Reclaimable } from '../../../runtime/memory/memory.js';
-import type { Usage } from '../../../runtime/memory/process-memory.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { MemoryMonitor } from '../../../runtime/memory/memory-monitor.ts';
+import { Memory, Reclaimable } from '../../../runtime/memory/memory.ts';
+import type { Usage } from '../../../runtime/memory/process-memory.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 /** A model of V8's heap. Its data and garbage are percentages of the limit. */
 class ModelProcess {

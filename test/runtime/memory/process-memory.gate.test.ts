@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { expect, it } from '@jest/globals';
 
 const urlOf = (name: string) => new URL(`../../../runtime/${name}.js`, import.meta.url).href;
 

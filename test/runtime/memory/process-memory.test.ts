@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { ProcessMemory } from '../../../runtime/memory/process-memory.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../runtime/memory/memory.js';
+import { ProcessMemory } from '../../../runtime/memory/process-memory.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../runtime/memory/memory.ts';
 
 const gib = 2 ** 30;
 

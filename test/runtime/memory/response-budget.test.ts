@@ -1,6 +1,5 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { ResponseBudget } from '../../../runtime/memory/response-budget.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { ResponseBudget } from '../../../runtime/memory/response-budget.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const mib = 2 ** 20;
 let clock;

@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { expect, it } from '@jest/globals';
-import { testServerFlags } from '../../../runtime/memory/v8-flags.js';
+import { testServerFlags } from '../../../runtime/memory/v8-flags.ts';
 
 const moduleUrl = new URL('../../../runtime/memory/v8-flags.js', import.meta.url);
 

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { selectFlags } from '../../../runtime/memory/v8-flags.js';
+import { selectFlags } from '../../../runtime/memory/v8-flags.ts';
 
 const buffers = '--external-memory-accounted-in-global-limit';
 const growth = '--heap-growing-percent=30';

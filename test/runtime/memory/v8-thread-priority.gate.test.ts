@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { getPriority } from 'node:os';
-import { expect, it } from '@jest/globals';
 
 const moduleUrl = new URL('../../../runtime/memory/v8-thread-priority.js', import.meta.url);
 

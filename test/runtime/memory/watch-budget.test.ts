@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { WatchBudget } from '../../../runtime/memory/watch-budget.js';
+import { WatchBudget } from '../../../runtime/memory/watch-budget.ts';
 
 it('WatchBudget sheds the newest watches, and is exhausted until its limit is raised', () => {
   const budget = new WatchBudget();

@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   measureLoopDelay,
   monitorEventLoopStalls,
   type EventLoopStall,
-} from '../../../runtime/metrics/event-loop-monitor.js';
-import type { Clock } from '../../../runtime/time/clock.js';
+} from '../../../runtime/metrics/event-loop-monitor.ts';
+import type { Clock } from '../../../runtime/time/clock.ts';
 
 /** A clock whose timers fire late, as they do when the event loop is blocked. */
 class LateClock implements Clock {

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
 import { Counter, Registry } from 'prom-client';
-import { BucketCounts, metric } from '../../../runtime/metrics/metrics.js';
-import { formatMetrics } from '../../../runtime/metrics/prometheus.js';
+import { BucketCounts, metric } from '../../../runtime/metrics/metrics.ts';
+import { formatMetrics } from '../../../runtime/metrics/prometheus.ts';
 
 it('formats plain counts and prom-client metrics on one page', async () => {
   const buckets = new BucketCounts([1, 2]);

@@ -1,8 +1,7 @@
 // A body that arrives byte by byte is delivered completely, in a few chunks.
-import { expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
-import { coalesceChunks } from '../../../runtime/net/coalesce-chunks.js';
+import { coalesceChunks } from '../../../runtime/net/coalesce-chunks.ts';
 
 it.each([1, 8, 9, 499, 500, 501, 11_000])(
   'coalesces all but the first 8 of %d chunks that arrive together',

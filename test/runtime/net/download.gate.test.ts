@@ -1,13 +1,12 @@
 import { setGlobalProxyFromEnv } from 'node:http';
 import { gzipSync } from 'node:zlib';
-import { afterEach, describe, expect, it } from '@jest/globals';
-import { download } from '../../../runtime/net/download.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { startBackend } from '../../support/mock-servers/backend-server.js';
-import { root, serverOf } from '../../support/certificates/ca-hierarchy.js';
-import { startForwardProxy } from '../../support/network/forward-proxy.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
+import { download } from '../../../runtime/net/download.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { startBackend } from '../../support/mock-servers/backend-server.ts';
+import { root, serverOf } from '../../support/certificates/ca-hierarchy.ts';
+import { startForwardProxy } from '../../support/network/forward-proxy.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
 
 /** Serves one request with each handler, and any further ones with the last. */
 async function serve(...handlers) {

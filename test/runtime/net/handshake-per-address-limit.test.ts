@@ -2,12 +2,11 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../apiserver/pki/certificates.js';
+} from '../../../apiserver/pki/certificates.ts';
 import {
   HandshakeLimiter,
   maxHandshakesPerAddress,
@@ -15,9 +14,9 @@ import {
   handshakeSlotMs,
   penaltyPerCertificateMs,
   freeCertificates,
-} from '../../../runtime/net/handshake-per-address-limit.js';
-import { createIntermediate } from '../../support/certificates/intermediate-ca.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+} from '../../../runtime/net/handshake-per-address-limit.ts';
+import { createIntermediate } from '../../support/certificates/intermediate-ca.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const here = '127.0.0.1';
 

@@ -9,21 +9,20 @@ import {
   type SecureVersion,
   type Server as TlsServer,
 } from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { sleep, systemClock } from '../../../runtime/time/clock.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.ts';
+import { sleep, systemClock } from '../../../runtime/time/clock.ts';
 import {
   maxHandshakesPerAddress,
   handshakeSlotMs,
-} from '../../../runtime/net/handshake-per-address-limit.js';
+} from '../../../runtime/net/handshake-per-address-limit.ts';
 import {
   maxClientHelloBytes,
   HandshakeQueue,
   queueTimeoutMs,
   maxHandshakesPerIteration,
-} from '../../../runtime/net/handshake-queue.js';
-import { defaultHandshakeTimeoutMs } from '../../../runtime/net/handshake-timeouts.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+} from '../../../runtime/net/handshake-queue.ts';
+import { defaultHandshakeTimeoutMs } from '../../../runtime/net/handshake-timeouts.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 let server: Server;
 let clock: SteppedClock;

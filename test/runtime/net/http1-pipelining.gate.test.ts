@@ -6,13 +6,12 @@ import { connect, createServer as createListener, type AddressInfo } from 'node:
 import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.ts';
 import {
   createUnboundHttpServer,
   maxPipelinedRequests,
   withPipelining,
-} from '../../../runtime/net/http1-pipelining.js';
+} from '../../../runtime/net/http1-pipelining.ts';
 
 let server = withPipelining(createServer());
 beforeEach(async () => {

@@ -1,7 +1,6 @@
 // Tests HTTP/2 clients that reset a stream immediately after opening it.
 import { connect } from 'node:net';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { runApi, type RunningApi } from '../../store/etcd-server/running-api.js';
+import { runApi, type RunningApi } from '../../store/etcd-server/running-api.ts';
 
 const frameTypes = { headers: 1, reset: 3, settings: 4, ping: 6 } as const;
 

@@ -10,22 +10,21 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../apiserver/pki/certificates.js';
-import { maxHandshakesPerIteration } from '../../../runtime/net/handshake-queue.js';
+} from '../../../apiserver/pki/certificates.ts';
+import { maxHandshakesPerIteration } from '../../../runtime/net/handshake-queue.ts';
 import {
   listenTo,
   type Listeners,
   type ListenerTls,
   type ListenOptions,
-} from '../../../runtime/net/listen.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { createIntermediate } from '../../support/certificates/intermediate-ca.js';
-import { hasTcpKeepAlive } from '../../support/network/system-connections.js';
+} from '../../../runtime/net/listen.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { createIntermediate } from '../../support/certificates/intermediate-ca.ts';
+import { hasTcpKeepAlive } from '../../support/network/system-connections.ts';
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 const authority = createCa('ca', valid);

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { networkOf } from '../../../runtime/net/network-of.js';
+import { networkOf } from '../../../runtime/net/network-of.ts';
 
 it.each([
   ['192.0.2.7', '192.0.2.7'],

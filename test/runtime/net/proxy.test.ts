@@ -4,12 +4,11 @@ import { connect as connectHttp2, createSecureServer } from 'node:http2';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
-import { describe, expect, it } from '@jest/globals';
-import { chooseProxy, openTunnel } from '../../../runtime/net/proxy.js';
-import { startBackend } from '../../support/mock-servers/backend-server.js';
-import { root, serverOf } from '../../support/certificates/ca-hierarchy.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { startForwardProxy } from '../../support/network/forward-proxy.js';
+import { chooseProxy, openTunnel } from '../../../runtime/net/proxy.ts';
+import { startBackend } from '../../support/mock-servers/backend-server.ts';
+import { root, serverOf } from '../../support/certificates/ca-hierarchy.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { startForwardProxy } from '../../support/network/forward-proxy.ts';
 
 describe('chooseProxy', () => {
   const choose = (url, env) => chooseProxy(new URL(url), env)?.href;

@@ -2,9 +2,8 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
-import { expect, it } from '@jest/globals';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { limitKeyUpdates } from '../../../runtime/net/tls-key-update-limit.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.ts';
+import { limitKeyUpdates } from '../../../runtime/net/tls-key-update-limit.ts';
 
 it('closes only the connection that exceeds the TLS key update limit', async () => {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };

@@ -1,20 +1,19 @@
 // Trust in intermediate CAs between the etcd client and the etcd server.
-import { afterEach, describe, expect, it } from '@jest/globals';
 import { connectivityState } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import { connect } from 'node:tls';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { Endpoint } from '../../../store/etcd-client/endpoint.js';
-import { listenTo } from '../../../runtime/net/listen.js';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { Endpoint } from '../../../store/etcd-client/endpoint.ts';
+import { listenTo } from '../../../runtime/net/listen.ts';
 import {
   clientOf,
   root,
   serverOf,
   sibling,
   team,
-} from '../../support/certificates/ca-hierarchy.js';
-import { TestServer } from '../../support/servers/running-server.js';
+} from '../../support/certificates/ca-hierarchy.ts';
+import { TestServer } from '../../support/servers/running-server.ts';
 
 const cleanups = [];
 afterEach(async () => {

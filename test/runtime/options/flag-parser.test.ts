@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { parseArguments } from '../../../runtime/options/flag-parser.js';
-import { flags } from '../../../cluster/flags/server-flags.js';
-import { supportedFlags as etcdFlags } from '../../../cli/etcd/flags.js';
-import { kubeApiserverFlags } from '../../../cli/kube-apiserver/flags.js';
-import { flagsBySubcommand } from '../../../cli/commands/snapshot-flags.js';
+import { parseArguments } from '../../../runtime/options/flag-parser.ts';
+import { flags } from '../../../cluster/flags/server-flags.ts';
+import { supportedFlags as etcdFlags } from '../../../cli/etcd/flags.ts';
+import { kubeApiserverFlags } from '../../../cli/kube-apiserver/flags.ts';
+import { flagsBySubcommand } from '../../../cli/commands/snapshot-flags.ts';
 
 const parse = (table, name: string, ...values: string[]) =>
   parseArguments(

@@ -2,12 +2,11 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { program } from '../../support/program.js';
-import { configmaps } from '../../support/servers/running-server.js';
-import { ServerProcess } from '../../support/servers/server-process.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { program } from '../../support/program.ts';
+import { configmaps } from '../../support/servers/running-server.ts';
+import { ServerProcess } from '../../support/servers/server-process.ts';
 
 const loadedOnDemand = ['/metrics', '/openapi/v2', '/openapi/v3'];
 const statusCodes = async ({ api }) => {

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { maskSecretArguments } from '../../../runtime/process/hide-secret-arguments.js';
+import { maskSecretArguments } from '../../../runtime/process/hide-secret-arguments.ts';
 
 it.each([
   ['serve --join=fdjoin1.a.b --name=b', 'serve --join=*** --name=b'],

@@ -1,10 +1,9 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { cachePathFor, runScript } from '../../../runtime/process/v8-code-cache.js';
+import { cachePathFor, runScript } from '../../../runtime/process/v8-code-cache.ts';
 
 let folder: string;
 let script: string;

@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { WireReader } from '../../../runtime/protobuf/wire-reader.js';
-import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
+import { WireReader } from '../../../runtime/protobuf/wire-reader.ts';
+import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.ts';
 
 const hex = (writer: BackwardsWriter): string => Buffer.from(writer.bytes()).toString('hex');
 

@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { sortIncrementally } from '../../../runtime/scheduler/incremental.js';
+import { sortIncrementally } from '../../../runtime/scheduler/incremental.ts';
 
 describe('incremental sort', () => {
   it.each([0, 1, 2_000, 2_001, 7_000, 30_000])(

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { maxRequestsPerIteration, RequestGate } from '../../../runtime/scheduler/request-gate.js';
+import { maxRequestsPerIteration, RequestGate } from '../../../runtime/scheduler/request-gate.ts';
 
 it('spreads 1,000 simultaneous requests over many event-loop iterations, in order', async () => {
   const gate = new RequestGate();

@@ -1,13 +1,12 @@
 import { readFile } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
 import {
   runIncrementally,
   tryChargeEvent,
   yieldBeforeItem,
   yieldToEventLoop,
   yieldIfOverBudget,
-} from '../../../runtime/scheduler/yield.js';
+} from '../../../runtime/scheduler/yield.ts';
 
 describe('yielding to a later event-loop iteration', () => {
   it('resumes one waiter per iteration', async () => {

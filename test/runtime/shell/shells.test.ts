@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { formatAtCommand, shells } from '../../../runtime/shell/shells.js';
+import { formatAtCommand, shells } from '../../../runtime/shell/shells.ts';
 
 describe('the syntax of a shell', () => {
   it.each([

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { detectShell, terminalShell } from '../../../runtime/shell/terminal-shell.js';
+import { detectShell, terminalShell } from '../../../runtime/shell/terminal-shell.ts';
 
 const systemModules =
   'C:\\Program Files\\WindowsPowerShell\\Modules;C:\\Windows\\system32\\WindowsPowerShell\\v1.0\\Modules';

@@ -1,8 +1,7 @@
 // Tests that tables and object logs escape terminal control characters in untrusted strings.
-import { expect, it } from '@jest/globals';
-import { formatLogEntry } from '../../../cli/history/log.js';
-import { hideUrlSecrets, printable } from '../../../runtime/text/sanitize.js';
-import { TablePrinter } from '../../../cli/output/table.js';
+import { formatLogEntry } from '../../../cli/history/log.ts';
+import { hideUrlSecrets, printable } from '../../../runtime/text/sanitize.ts';
+import { TablePrinter } from '../../../cli/output/table.ts';
 
 const clearing = '\u001b[2J';
 const title = '\u001b]0;mine\u0007';

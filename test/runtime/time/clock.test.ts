@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { systemClock } from '../../../runtime/time/clock.js';
+import { systemClock } from '../../../runtime/time/clock.ts';
 
 const after = (delayMs: number): { fired: () => boolean; cancel: () => void } => {
   let hasFired = false;

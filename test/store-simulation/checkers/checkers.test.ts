@@ -1,15 +1,14 @@
 // Runs each checker on a valid history and on invalid ones.
-import { describe, expect, it } from '@jest/globals';
-import type { WatchBatch, WatchEvent } from '../../../store/kv.js';
-import type { Command } from '../../../store/state/command.js';
-import type { Entry, Message, Ready } from '../../../store/consensus/raft/message.js';
-import { encodeBatch, encodeCommand } from '../../../store/consensus/command.js';
-import { checkKvHistory, type KvResponse, type KvOperation, type KvRequest } from './kv-history.js';
-import { rangeOf, toKeyValue } from './kv-model.js';
-import { LeaseSafety } from './leases.js';
-import { RaftSafety, type WatchedRaft } from './raft-safety.js';
-import { Reference } from './reference.js';
-import { checkWatch, type WatchRecord } from './watches.js';
+import type { WatchBatch, WatchEvent } from '../../../store/kv.ts';
+import type { Command } from '../../../store/state/command.ts';
+import type { Entry, Message, Ready } from '../../../store/consensus/raft/message.ts';
+import { encodeBatch, encodeCommand } from '../../../store/consensus/command.ts';
+import { checkKvHistory, type KvResponse, type KvOperation, type KvRequest } from './kv-history.ts';
+import { rangeOf, toKeyValue } from './kv-model.ts';
+import { LeaseSafety } from './leases.ts';
+import { RaftSafety, type WatchedRaft } from './raft-safety.ts';
+import { Reference } from './reference.ts';
+import { checkWatch, type WatchRecord } from './watches.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const put = (key: string, value: string, lease = 0n): Command => ({

@@ -1,12 +1,12 @@
 // Checks a history of client operations for linearizability against a model of the whole store. The
 // model includes revisions, so each response also shows how many writes preceded it.
-import type { RangeQuery } from '../../../store/kv.js';
+import type { RangeQuery } from '../../../store/kv.ts';
 import {
   checkLinearizability,
   type Operation,
   type SequentialModel,
   type Verdict,
-} from './linearizability.js';
+} from './linearizability.ts';
 import {
   formatResponse,
   emptyState,
@@ -17,8 +17,8 @@ import {
   type ModelResponse,
   type ModelRequest,
   type ModelState,
-} from './kv-model.js';
-import type { RangeResult } from '../../../store/kv.js';
+} from './kv-model.ts';
+import type { RangeResult } from '../../../store/kv.ts';
 
 export type KvRequest =
   | ModelRequest

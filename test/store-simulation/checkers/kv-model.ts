@@ -13,8 +13,8 @@ import type {
   RangeQuery,
   Txn,
   TxnResult,
-} from '../../../store/kv.js';
-import type { StoreErrorCode } from '../../../store/errors.js';
+} from '../../../store/kv.ts';
+import type { StoreErrorCode } from '../../../store/errors.ts';
 
 export interface ModelKey {
   readonly value: string;

@@ -1,7 +1,7 @@
 // Checks lease safety: the store never expires a granted or renewed lease before its TTL, whatever
 // the leader's clock rate. Also checks liveness: under a stable leader, unrenewed leases expire.
 import assert from 'node:assert/strict';
-import type { ModelState } from './kv-model.js';
+import type { ModelState } from './kv-model.ts';
 
 interface KnownLease {
   /** The earliest simulated time at which the store may expire the lease. */

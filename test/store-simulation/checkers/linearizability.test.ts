@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { Random } from '../random.js';
-import { checkLinearizability, type Operation, type SequentialModel } from './linearizability.js';
+import { Random } from '../random.ts';
+import { checkLinearizability, type Operation, type SequentialModel } from './linearizability.ts';
 
 type Request = { readonly write: number } | 'read';
 type Reply = number | 'ok';

@@ -3,7 +3,7 @@
 // span them.
 import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
-import type { Entry, MemberId, Message, Ready } from '../../../store/consensus/raft/message.js';
+import type { Entry, MemberId, Message, Ready } from '../../../store/consensus/raft/message.ts';
 
 /** The part of a member's Raft state that the checker reads. */
 export interface WatchedRaft {

@@ -2,9 +2,9 @@
 // every revision retained. Member states, reads, watches and acknowledgements are checked against
 // it.
 import assert from 'node:assert/strict';
-import { decodeCommands } from '../../../store/consensus/command.js';
-import type { Command } from '../../../store/state/command.js';
-import type { Entry } from '../../../store/consensus/raft/message.js';
+import { decodeCommands } from '../../../store/consensus/command.ts';
+import type { Command } from '../../../store/state/command.ts';
+import type { Entry } from '../../../store/consensus/raft/message.ts';
 import {
   emptyState,
   isInRange,
@@ -14,10 +14,10 @@ import {
   type ModelEvent,
   type ModelRequest,
   type ModelState,
-} from './kv-model.js';
-import type { KeyRange, RangeQuery, RangeResult } from '../../../store/kv.js';
-import { tagOf } from '../workload.js';
-import { keyValueText } from './kv-model.js';
+} from './kv-model.ts';
+import type { KeyRange, RangeQuery, RangeResult } from '../../../store/kv.ts';
+import { tagOf } from '../workload.ts';
+import { keyValueText } from './kv-model.ts';
 
 export interface LoggedResult {
   readonly answer: ModelResponse;

@@ -2,9 +2,9 @@
 // event is dropped), atomic (a revision arrives in one batch), resumable (a watch from N+1
 // continues one that saw N) and bookmarkable (progress notification N follows every event up to N).
 import assert from 'node:assert/strict';
-import type { WatchBatch, WatchEvent, WatchQuery } from '../../../store/kv.js';
-import { keyValueText, toKeyValue, type ModelEvent } from './kv-model.js';
-import type { Reference } from './reference.js';
+import type { WatchBatch, WatchEvent, WatchQuery } from '../../../store/kv.ts';
+import { keyValueText, toKeyValue, type ModelEvent } from './kv-model.ts';
+import type { Reference } from './reference.ts';
 
 export interface WatchRecord {
   readonly name: string;

@@ -1,6 +1,6 @@
 // Builds mutants by replacing methods in this process for the duration of their runs.
-import type { NetworkFaults } from '../network.js';
-import type { Focus } from '../run.js';
+import type { NetworkFaults } from '../network.ts';
+import type { Focus } from '../run.ts';
 
 export interface Mutant {
   readonly name: string;

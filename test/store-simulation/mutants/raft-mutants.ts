@@ -1,10 +1,10 @@
 // Mutants of the Raft core and of the code that processes each Ready.
-import { Leader } from '../../../store/consensus/raft/leader.js';
-import { ReplicatedLog } from '../../../store/consensus/raft/log.js';
-import { Raft } from '../../../store/consensus/raft/raft.js';
-import { Replication } from '../../../store/consensus/raft/replication.js';
-import { Wal } from '../../../store/consensus/wal/wal.js';
-import { patch, lossyNetwork, type Mutant } from './patch.js';
+import { Leader } from '../../../store/consensus/raft/leader.ts';
+import { ReplicatedLog } from '../../../store/consensus/raft/log.ts';
+import { Raft } from '../../../store/consensus/raft/raft.ts';
+import { Replication } from '../../../store/consensus/raft/replication.ts';
+import { Wal } from '../../../store/consensus/wal/wal.ts';
+import { patch, lossyNetwork, type Mutant } from './patch.ts';
 
 /** The private state of the Raft core that mutants access. */
 interface OpenCore {

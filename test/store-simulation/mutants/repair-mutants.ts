@@ -1,9 +1,9 @@
 // Mutants of the repair of a damaged database: one for each of its conditions.
-import { Repair } from '../../../store/consensus/repair.js';
-import { Wal } from '../../../store/consensus/wal/wal.js';
-import { StateMachine } from '../../../store/state/state-machine.js';
-import { repairScenarios } from '../repair-scenarios.js';
-import { patch, type Mutant } from './patch.js';
+import { Repair } from '../../../store/consensus/repair.ts';
+import { Wal } from '../../../store/consensus/wal/wal.ts';
+import { StateMachine } from '../../../store/state/state-machine.ts';
+import { repairScenarios } from '../repair-scenarios.ts';
+import { patch, type Mutant } from './patch.ts';
 
 const changeResult = (prototype, method, change) => () =>
   patch(

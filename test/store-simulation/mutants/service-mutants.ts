@@ -1,12 +1,12 @@
 // Mutants of client-facing behavior: reads, proposals, leases and watches.
-import { Leases } from '../../../store/state/leases.js';
-import { WatchHub } from '../../../store/state/watch/watch-hub.js';
-import { Watcher } from '../../../store/state/watch/watcher.js';
-import { Replication } from '../../../store/consensus/raft/replication.js';
-import { LinearizableReads } from '../../../store/consensus/linearizable-reads.js';
-import { Replica } from '../../../store/consensus/replica.js';
-import { Network } from '../network.js';
-import { patch, type Mutant } from './patch.js';
+import { Leases } from '../../../store/state/leases.ts';
+import { WatchHub } from '../../../store/state/watch/watch-hub.ts';
+import { Watcher } from '../../../store/state/watch/watcher.ts';
+import { Replication } from '../../../store/consensus/raft/replication.ts';
+import { LinearizableReads } from '../../../store/consensus/linearizable-reads.ts';
+import { Replica } from '../../../store/consensus/replica.ts';
+import { Network } from '../network.ts';
+import { patch, type Mutant } from './patch.ts';
 
 export const serviceMutants: readonly Mutant[] = [
   {

@@ -1,10 +1,10 @@
 // Mutants of persistence: the WAL, the backend and snapshot installation.
-import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.js';
-import { Wal } from '../../../store/consensus/wal/wal.js';
-import { SimulatedDisk } from '../disk.js';
-import { SimulatedBackendStorage } from '../backend-storage.js';
-import { SimulatedBackend } from '../backend.js';
-import { patch, type Mutant } from './patch.js';
+import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.ts';
+import { Wal } from '../../../store/consensus/wal/wal.ts';
+import { SimulatedDisk } from '../disk.ts';
+import { SimulatedBackendStorage } from '../backend-storage.ts';
+import { SimulatedBackend } from '../backend.ts';
+import { patch, type Mutant } from './patch.ts';
 
 function patchFile(change: (file: WalFile) => Partial<WalFile>): () => void {
   const changed = (file: WalFile): WalFile => ({

@@ -1,15 +1,14 @@
 // End-to-end tests of store authentication on one member, including passwords and tokens.
-import { afterEach, describe, expect, it } from '@jest/globals';
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hashSync } from 'bcryptjs';
-import { openMember, type Member } from '../../../store/index.js';
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
-import type { MemberOptions } from '../../../store/member/options.js';
-import type { AuthAdmin, Caller } from '../../../store/member-api.js';
-import { bytes, putOp, range, rangeOp, txnOf } from '../../contracts/operations.js';
+import { openMember, type Member } from '../../../store/index.ts';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
+import type { MemberOptions } from '../../../store/member/options.ts';
+import type { AuthAdmin, Caller } from '../../../store/member-api.ts';
+import { bytes, putOp, range, rangeOp, txnOf } from '../../contracts/operations.ts';
 
 const anonymous: Caller = { user: '', authRevision: 0 };
 const root: Caller = { user: 'root', authRevision: 0 };

@@ -1,10 +1,10 @@
 // Builders for user and role changes, and for state machines that have applied them.
-import type { AuthChange } from '../../../store/auth/command.js';
-import type { StateMachine } from '../../../store/state/state-machine.js';
-import type { Caller } from '../../../store/member-api.js';
-import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
-import { bytes } from '../../contracts/operations.js';
-import { apply, errorOf, openMachine } from '../state/machines.js';
+import type { AuthChange } from '../../../store/auth/command.ts';
+import type { StateMachine } from '../../../store/state/state-machine.ts';
+import type { Caller } from '../../../store/member-api.ts';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.ts';
+import { bytes } from '../../contracts/operations.ts';
+import { apply, errorOf, openMachine } from '../state/machines.ts';
 
 export const password = Buffer.from('$2a$04$stand-in');
 export const addUser = (user: string): AuthChange => ({ action: 'add-user', user, password });

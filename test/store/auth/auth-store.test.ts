@@ -1,10 +1,9 @@
 // Tests user and role changes: their authorization, their effects and their replication.
-import { describe, expect, it } from '@jest/globals';
-import type { AuthChange } from '../../../store/auth/command.js';
-import type { Command } from '../../../store/state/command.js';
-import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
-import { bytes, putOp, txnOf } from '../../contracts/operations.js';
-import { apply, errorOf, openMachine, withLmdb } from '../state/machines.js';
+import type { AuthChange } from '../../../store/auth/command.ts';
+import type { Command } from '../../../store/state/command.ts';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.ts';
+import { bytes, putOp, txnOf } from '../../contracts/operations.ts';
+import { apply, errorOf, openMachine, withLmdb } from '../state/machines.ts';
 import {
   addRole,
   addUser,
@@ -16,7 +15,7 @@ import {
   machineAfter,
   password,
   withRoot,
-} from './auth-changes.js';
+} from './auth-changes.ts';
 
 const entriesOf = (backend: Backend): string[] =>
   (['auth', 'authUsers', 'authRoles'] as const).flatMap((bucket) =>

@@ -1,7 +1,6 @@
 // Tests that user and role changes made through any member apply to all three.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { Member } from '../../../store/index.js';
-import { bytes, put, TestNodes } from '../member/test-nodes.js';
+import type { Member } from '../../../store/index.ts';
+import { bytes, put, TestNodes } from '../member/test-nodes.ts';
 
 const nodes = new TestNodes();
 const root = { user: 'root', authRevision: 0 };

@@ -1,4 +1,3 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   decodeRole,
   decodeUser,
@@ -6,8 +5,8 @@ import {
   encodeUser,
   type StoredRole,
   type StoredUser,
-} from '../../../store/auth/codec.js';
-import type { KeyPermission } from '../../../store/member-api.js';
+} from '../../../store/auth/codec.ts';
+import type { KeyPermission } from '../../../store/member-api.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');

@@ -1,12 +1,11 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
-import { openBbolt } from '../../../store/backup/bbolt-reader.js';
-import { bufferSource } from '../backup/buffer-source.js';
-import { openMember, restoreBackup, saveSnapshot } from '../../../store/index.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { EtcdProcess, etcdctl } from '../../support/programs/etcd-process.js';
+import { openBbolt } from '../../../store/backup/bbolt-reader.ts';
+import { bufferSource } from '../backup/buffer-source.ts';
+import { openMember, restoreBackup, saveSnapshot } from '../../../store/index.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, etcdctl } from '../../support/programs/etcd-process.ts';
 
 const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-long-names-'));
 afterAll(() => {

@@ -1,10 +1,9 @@
 // Tests how role permissions apply to keys and leases.
-import { describe, expect, it } from '@jest/globals';
-import type { Command } from '../../../store/state/command.js';
-import type { StateMachine } from '../../../store/state/state-machine.js';
-import type { Compare, Op } from '../../../store/index.js';
-import { bytes, deleteOp, putOp, rangeOp, txnOf } from '../../contracts/operations.js';
-import { apply, errorOf } from '../state/machines.js';
+import type { Command } from '../../../store/state/command.ts';
+import type { StateMachine } from '../../../store/state/state-machine.ts';
+import type { Compare, Op } from '../../../store/index.ts';
+import { bytes, deleteOp, putOp, rangeOp, txnOf } from '../../contracts/operations.ts';
+import { apply, errorOf } from '../state/machines.ts';
 import {
   addRole,
   addUser,
@@ -13,7 +12,7 @@ import {
   enabled,
   grantRole,
   machineAfter,
-} from './auth-changes.js';
+} from './auth-changes.ts';
 
 describe('key permissions', () => {
   const setUp = (): StateMachine => {

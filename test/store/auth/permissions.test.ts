@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { isAllowed, mergePermissions } from '../../../store/auth/permissions.js';
-import type { KeyPermission } from '../../../store/member-api.js';
+import { isAllowed, mergePermissions } from '../../../store/auth/permissions.ts';
+import type { KeyPermission } from '../../../store/member-api.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 const allow = (type: KeyPermission['type'], key: string, end?: string): KeyPermission => ({

@@ -3,7 +3,6 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, it } from '@jest/globals';
 
 const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-address-space-'));
 afterAll(() => {

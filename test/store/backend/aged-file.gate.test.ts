@@ -1,12 +1,11 @@
 // Seeded histories on real LMDB that fill a file, delete a scattered half and refill the holes.
 // AGED_FILE_COMMITS sets the number of commits, and PROPERTY_SEED the first seed.
-import { beforeEach, expect, it } from '@jest/globals';
-import { encodeCounter, readCounter } from '../../../store/backend/backend.js';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
-import { Random } from '../../store-simulation/random.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { useFiles } from '../../support/use-files.js';
-import { findUnaccountedPages } from './page-accounts.js';
+import { encodeCounter, readCounter } from '../../../store/backend/backend.ts';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
+import { Random } from '../../store-simulation/random.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { findUnaccountedPages } from './page-accounts.ts';
 
 const commitsPerSeed = 1_000;
 const seeds = Array.from(

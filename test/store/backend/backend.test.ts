@@ -1,9 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
-import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 

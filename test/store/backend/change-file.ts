@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { open } from 'lmdb';
-import { readMetaPages } from '../../../store/backend/meta-pages.js';
+import { readMetaPages } from '../../../store/backend/meta-pages.ts';
 
 /** Overwrites each occurrence in place, so that a running member sees the change. */
 export function changeText(path, from, to) {

@@ -1,11 +1,10 @@
 import fs from 'node:fs';
-import { beforeEach, expect, it } from '@jest/globals';
-import { bucketNames } from '../../../store/backend/backend.js';
-import { checkBackendFile } from '../../../store/backend/file-check.js';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
-import { Random } from '../../store-simulation/random.js';
-import { useFiles } from '../../support/use-files.js';
-import { changeText, leakPage, writeWithoutChecksums } from './change-file.js';
+import { bucketNames } from '../../../store/backend/backend.ts';
+import { checkBackendFile } from '../../../store/backend/file-check.ts';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
+import { Random } from '../../store-simulation/random.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { changeText, leakPage, writeWithoutChecksums } from './change-file.ts';
 
 beforeEach(() => useFiles({}));
 

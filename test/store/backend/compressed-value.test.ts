@@ -1,13 +1,12 @@
 import { createHash } from 'node:crypto';
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import {
   bytesSavedBy,
   compressValue,
   decompressValue,
   readOutline,
-} from '../../../store/backend/compressed-value.js';
-import { decodeKeyValue, encodeKeyValue } from '../../../store/state/codec.js';
+} from '../../../store/backend/compressed-value.ts';
+import { decodeKeyValue, encodeKeyValue } from '../../../store/state/codec.ts';
 
 const fields = { key: Buffer.from('k'), createRevision: 2, modRevision: 5, version: 3, lease: 7n };
 const recordOf = (value) => encodeKeyValue({ ...fields, value: Buffer.from(value) });

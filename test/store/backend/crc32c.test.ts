@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { crc32c } from '../../../store/backend/crc32c.js';
+import { crc32c } from '../../../store/backend/crc32c.ts';
 
 // The values are from RFC 3720, appendix B.4.
 it.each([

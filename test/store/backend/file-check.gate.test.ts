@@ -1,11 +1,10 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { checkBackendFile } from '../../../store/backend/file-check.js';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
-import { BackendDamagedError } from '../../../store/recovery-advice.js';
-import { Random } from '../../store-simulation/random.js';
+import { checkBackendFile } from '../../../store/backend/file-check.ts';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
+import { BackendDamagedError } from '../../../store/recovery-advice.ts';
+import { Random } from '../../store-simulation/random.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -5,8 +5,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, expect, it } from '@jest/globals';
-import { program } from '../../support/program.js';
+import { program } from '../../support/program.ts';
 
 const dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-full-'));
 afterAll(() => {

@@ -2,11 +2,10 @@ import fs from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { memoryBackend, type Backend, type BackendWrite } from '../../../store/backend/backend.js';
-import type { FileSteps } from '../../../store/backend/database-files.js';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import { memoryBackend, type Backend, type BackendWrite } from '../../../store/backend/backend.ts';
+import type { FileSteps } from '../../../store/backend/database-files.ts';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
 
 const key = (i: number): Uint8Array => Buffer.from(`key ${String(i).padStart(6, '0')}`);
 const value = Buffer.alloc(900, 'v');

@@ -1,6 +1,6 @@
 // Accounts for the pages of an LMDB file, without the code that checks the file at startup.
 import fs from 'node:fs';
-import { readMetaPages } from '../../../store/backend/meta-pages.js';
+import { readMetaPages } from '../../../store/backend/meta-pages.ts';
 
 const pageHeaderBytes = 24;
 const nodeHeaderBytes = 8;

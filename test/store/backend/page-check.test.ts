@@ -3,9 +3,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { checkBackendFile } from '../../../store/backend/file-check.js';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
+import { checkBackendFile } from '../../../store/backend/file-check.ts';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
 
 let dir: string;
 beforeAll(async () => {

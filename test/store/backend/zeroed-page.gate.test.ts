@@ -2,8 +2,7 @@
 // backend therefore runs in a child process.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { beforeEach, expect, it } from '@jest/globals';
-import { useFiles } from '../../support/use-files.js';
+import { useFiles } from '../../support/use-files.ts';
 
 beforeEach(() => useFiles({}));
 

@@ -1,13 +1,12 @@
 import { Buffer } from 'node:buffer';
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { encodeMetaPage } from '../../../store/backup/bbolt-format.js';
-import { openBbolt } from '../../../store/backup/bbolt-reader.js';
-import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
-import { bufferSource } from './buffer-source.js';
-import { BackupDamagedError } from '../../../store/backup/errors.js';
-import type { BucketEntry } from '../../../store/backend/backend.js';
-import { collectGarbage } from '../../support/garbage.js';
+import { encodeMetaPage } from '../../../store/backup/bbolt-format.ts';
+import { openBbolt } from '../../../store/backup/bbolt-reader.ts';
+import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.ts';
+import { bufferSource } from './buffer-source.ts';
+import { BackupDamagedError } from '../../../store/backup/errors.ts';
+import type { BucketEntry } from '../../../store/backend/backend.ts';
+import { collectGarbage } from '../../support/garbage.ts';
 
 type Buckets = Readonly<Record<string, readonly BucketEntry[]>>;
 

@@ -1,5 +1,5 @@
 // A backup that is read from memory instead of from a file.
-import { truncateSource, type ByteSource } from '../../../store/backup/byte-source.js';
+import { truncateSource, type ByteSource } from '../../../store/backup/byte-source.ts';
 
 export function bufferSource(bytes: Uint8Array, path = 'backup'): ByteSource {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

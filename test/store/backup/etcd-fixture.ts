@@ -3,11 +3,11 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { connectEtcd, type KeyValueStore, type Op } from '../../../store/index.js';
-import { etcdctl, EtcdProcess } from '../../support/programs/etcd-process.js';
-import type { Output } from '../../support/programs/kubectl.js';
-import { program } from '../../support/program.js';
-import { freePorts } from '../../support/network/free-ports.js';
+import { connectEtcd, type KeyValueStore, type Op } from '../../../store/index.ts';
+import { etcdctl, EtcdProcess } from '../../support/programs/etcd-process.ts';
+import type { Output } from '../../support/programs/kubectl.ts';
+import { program } from '../../support/program.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
 
 /** Runs `frontdesk ARGS`. Never rejects. */
 export function frontdesk(...args: readonly string[]): Promise<Output> {

@@ -4,14 +4,13 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
 import {
   etcdctl,
   etcdutl,
   EtcdProcess,
   frontdeskEtcd,
-} from '../../support/programs/etcd-process.js';
+} from '../../support/programs/etcd-process.ts';
 import {
   ctl,
   frontdesk,
@@ -21,7 +20,7 @@ import {
   ok,
   allocateTargets,
   restoreFlags,
-} from './etcd-fixture.js';
+} from './etcd-fixture.ts';
 
 const etcd: readonly string[] = ['etcd'];
 

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { importBuckets } from '../../../store/backup/import-buckets.js';
-import { memberRemovalWrites, Members } from '../../../store/state/members.js';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { importBuckets } from '../../../store/backup/import-buckets.ts';
+import { memberRemovalWrites, Members } from '../../../store/state/members.ts';
 
 it('importBuckets keeps the removed IDs of a cluster, except one that a current member has', async () => {
   const source = memoryBackend();

@@ -2,17 +2,16 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { SnapshotScheduler } from '../../../store/backup/schedule.js';
-import { SnapshotDirectory } from '../../../store/backup/snapshot-directory.js';
-import { SnapshotSpace } from '../../../store/backup/snapshot-space.js';
-import { readBackupStatus } from '../../../store/backup/status.js';
-import { writeBackup } from '../../../store/backup/write-backup.js';
-import { encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
-import { encodeKeyValue } from '../../../store/state/codec.js';
-import type { NodeSnapshot } from '../../../store/member-api.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { SnapshotScheduler } from '../../../store/backup/schedule.ts';
+import { SnapshotDirectory } from '../../../store/backup/snapshot-directory.ts';
+import { SnapshotSpace } from '../../../store/backup/snapshot-space.ts';
+import { readBackupStatus } from '../../../store/backup/status.ts';
+import { writeBackup } from '../../../store/backup/write-backup.ts';
+import { encodeRevisionKey } from '../../../store/state/mvcc/revision.ts';
+import { encodeKeyValue } from '../../../store/state/codec.ts';
+import type { NodeSnapshot } from '../../../store/member-api.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const startMs = Date.parse('2026-11-22T10:15:00.250Z');
 const minuteMs = 60_000;

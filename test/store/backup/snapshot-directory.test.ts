@@ -1,7 +1,6 @@
 import fs from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { SnapshotDirectory } from '../../../store/backup/snapshot-directory.js';
-import { useFiles } from '../../support/use-files.js';
+import { SnapshotDirectory } from '../../../store/backup/snapshot-directory.ts';
+import { useFiles } from '../../support/use-files.ts';
 
 /** Saves one complete and one partial file for the member in `data`. */
 function save(path) {

@@ -1,14 +1,13 @@
-import { describe, expect, it } from '@jest/globals';
-import { encodeConfChange } from '../../../store/consensus/raft/membership.js';
-import type { ConfChange, Entry } from '../../../store/consensus/raft/message.js';
-import { Applier } from '../../../store/consensus/applier.js';
-import { encodeBatch, encodeCommand } from '../../../store/consensus/command.js';
-import { ConfChanges } from '../../../store/consensus/conf-changes.js';
-import { Proposals } from '../../../store/consensus/proposals.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { deleteOp, putOp } from '../../contracts/operations.js';
-import { apply, command, openMachine } from '../state/machines.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { encodeConfChange } from '../../../store/consensus/raft/membership.ts';
+import type { ConfChange, Entry } from '../../../store/consensus/raft/message.ts';
+import { Applier } from '../../../store/consensus/applier.ts';
+import { encodeBatch, encodeCommand } from '../../../store/consensus/command.ts';
+import { ConfChanges } from '../../../store/consensus/conf-changes.ts';
+import { Proposals } from '../../../store/consensus/proposals.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { deleteOp, putOp } from '../../contracts/operations.ts';
+import { apply, command, openMachine } from '../state/machines.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const limits = {
   maxRequestBytes: 1e6,

@@ -1,5 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
-import { systemClock } from '../../../runtime/time/clock.js';
+import { systemClock } from '../../../runtime/time/clock.ts';
 import {
   bytes,
   put,
@@ -7,7 +6,7 @@ import {
   read,
   TestCluster,
   type TestClusterOptions,
-} from './test-cluster.js';
+} from './test-cluster.ts';
 
 let cluster: TestCluster | undefined;
 afterEach(async () => {

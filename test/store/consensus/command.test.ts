@@ -1,13 +1,12 @@
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import type { Op, Txn } from '../../../store/kv.js';
-import type { Command } from '../../../store/state/command.js';
+import type { Op, Txn } from '../../../store/kv.ts';
+import type { Command } from '../../../store/state/command.ts';
 import {
   decodeBatchId,
   decodeCommands,
   encodeBatch,
   encodeCommand,
-} from '../../../store/consensus/command.js';
+} from '../../../store/consensus/command.ts';
 
 it('rejects commands written by a newer version', () => {
   const entry = encodeBatch({ nonce: 0.5, sequence: 1 }, []);

@@ -1,9 +1,8 @@
 // The backend commits in the background, so a commit can fail while no request is in flight.
-import { describe, expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
-import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.js';
-import { put, TestCluster } from './test-cluster.js';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.ts';
+import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.ts';
+import { put, TestCluster } from './test-cluster.ts';
 
 it('a failed background commit is fatal even if no further write arrives', async () => {
   const backend = memoryBackend();

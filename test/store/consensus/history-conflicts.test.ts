@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { HistoryConflicts } from '../../../store/consensus/history-conflicts.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { HistoryConflicts } from '../../../store/consensus/history-conflicts.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 it.each([
   [[1, 2, 3], [2, 3], true],

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { LinearizableReads } from '../../../store/consensus/linearizable-reads.js';
+import { LinearizableReads } from '../../../store/consensus/linearizable-reads.ts';
 
 function createReads() {
   const reads = new LinearizableReads(7_000);

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { Proposals } from '../../../store/consensus/proposals.js';
-import { putOp } from '../../contracts/operations.js';
-import { command } from '../state/machines.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { Proposals } from '../../../store/consensus/proposals.ts';
+import { putOp } from '../../contracts/operations.ts';
+import { command } from '../state/machines.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const limits = {
   maxRequestBytes: 1_000_000,

@@ -1,12 +1,11 @@
 // After halt(), another replica may open the directory, so no task of the old one may be left.
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
-import { lmdbBackendStorage } from '../../../store/consensus/lmdb-backend-storage.js';
-import { snapshotChunks } from '../../../store/consensus/snapshot/stream.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { put, read, TestCluster } from './test-cluster.js';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.ts';
+import { lmdbBackendStorage } from '../../../store/consensus/lmdb-backend-storage.ts';
+import { snapshotChunks } from '../../../store/consensus/snapshot/stream.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { put, read, TestCluster } from './test-cluster.ts';
 
 const limits = { trailingEntries: 3, trailingBytes: 1 << 20, compactEveryEntries: 5 };
 

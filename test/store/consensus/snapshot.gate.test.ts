@@ -1,12 +1,11 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
-import type { WatchBatch } from '../../../store/kv.js';
-import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.js';
-import { snapshotChunks, decodeSnapshotChunks } from '../../../store/consensus/snapshot/stream.js';
-import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { putOp } from '../../contracts/operations.js';
-import { apply, command, openMachine } from '../state/machines.js';
-import { bytes, put, TestCluster, type TestMember } from './test-cluster.js';
+import type { WatchBatch } from '../../../store/kv.ts';
+import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.ts';
+import { snapshotChunks, decodeSnapshotChunks } from '../../../store/consensus/snapshot/stream.ts';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { putOp } from '../../contracts/operations.ts';
+import { apply, command, openMachine } from '../state/machines.ts';
+import { bytes, put, TestCluster, type TestMember } from './test-cluster.ts';
 
 let cluster: TestCluster | undefined;
 afterEach(async () => {

@@ -1,16 +1,15 @@
 // A sample of the damage of main.ts with a fixed seed, and the damage that needs a fixed procedure.
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeEach, expect, it } from '@jest/globals';
-import { Random } from '../../store-simulation/random.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
-import { until } from '../../support/until.js';
-import { useFiles } from '../../support/use-files.js';
-import { changeText } from '../backend/change-file.js';
-import { acceptableOutcomes, DamageTrial } from './damage.js';
-import { base64, frontdesk, StoreProcess, Workload } from './store-process.js';
-import { itNeeding } from '../../support/needing.js';
+import { Random } from '../../store-simulation/random.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.ts';
+import { until } from '../../support/until.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { changeText } from '../backend/change-file.ts';
+import { acceptableOutcomes, DamageTrial } from './damage.ts';
+import { base64, frontdesk, StoreProcess, Workload } from './store-process.ts';
+import { itNeeding } from '../../support/needing.ts';
 
 const timeoutMs = 300_000;
 

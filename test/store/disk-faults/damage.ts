@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { frontdesk, StoreProcess, Workload, workloadKeys } from './store-process.js';
+import { frontdesk, StoreProcess, Workload, workloadKeys } from './store-process.ts';
 
 const blockBytes = 4096;
 

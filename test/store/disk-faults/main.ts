@@ -8,9 +8,9 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Random } from '../../store-simulation/random.js';
-import { acceptableOutcomes, DamageTrial, histories } from './damage.js';
-import { PowerCutTrial, scenarios } from './power-cuts.js';
+import { Random } from '../../store-simulation/random.ts';
+import { acceptableOutcomes, DamageTrial, histories } from './damage.ts';
+import { PowerCutTrial, scenarios } from './power-cuts.ts';
 
 const { values } = parseArgs({
   options: {

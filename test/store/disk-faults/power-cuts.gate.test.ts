@@ -1,10 +1,9 @@
 // A sample of the power cuts of main.ts, with a fixed seed.
 import { resolve } from 'node:path';
-import { beforeEach, expect, it } from '@jest/globals';
-import { Random } from '../../store-simulation/random.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { useFiles } from '../../support/use-files.js';
-import { losesEverything, PowerCutTrial, scenarios } from './power-cuts.js';
+import { Random } from '../../store-simulation/random.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { losesEverything, PowerCutTrial, scenarios } from './power-cuts.ts';
 
 const timeoutMs = 300_000;
 

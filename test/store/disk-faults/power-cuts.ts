@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { hasCompressedValues, readFormat, rewriteAsFormat2 } from '../upgrade/format-2.js';
-import { FileTrace } from './file-trace.js';
-import { frontdesk, run, StoreProcess, Workload } from './store-process.js';
+import { hasCompressedValues, readFormat, rewriteAsFormat2 } from '../upgrade/format-2.ts';
+import { FileTrace } from './file-trace.ts';
+import { frontdesk, run, StoreProcess, Workload } from './store-process.ts';
 
 const megabyte = 1_000_000;
 

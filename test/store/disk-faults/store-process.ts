@@ -5,9 +5,9 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { program } from '../../support/program.js';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { program } from '../../support/program.ts';
 
 export const frontdesk = (...args) => [process.execPath, program, ...args];
 export const base64 = (text) => Buffer.from(text).toString('base64');

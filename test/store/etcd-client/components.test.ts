@@ -1,13 +1,12 @@
 // Unit tests for the etcd client's components that need no server.
-import { expect, it, describe } from '@jest/globals';
 import { status } from '@grpc/grpc-js';
-import type { WatchEvent } from '../../../store/index.js';
-import { BatchQueue } from '../../../store/etcd-client/batch-queue.js';
-import { CompactRevisionFinder } from '../../../store/etcd-client/compact-revision.js';
-import { parseEndpoint } from '../../../store/etcd-client/endpoint.js';
-import { errorCodeFromMessage, classifyFailure } from '../../../store/etcd-client/error-mapping.js';
-import { RevisionSplitter } from '../../../store/etcd-client/revision-splitter.js';
-import { supportsReliableProgress } from '../../../store/etcd-client/server-version.js';
+import type { WatchEvent } from '../../../store/index.ts';
+import { BatchQueue } from '../../../store/etcd-client/batch-queue.ts';
+import { CompactRevisionFinder } from '../../../store/etcd-client/compact-revision.ts';
+import { parseEndpoint } from '../../../store/etcd-client/endpoint.ts';
+import { errorCodeFromMessage, classifyFailure } from '../../../store/etcd-client/error-mapping.ts';
+import { RevisionSplitter } from '../../../store/etcd-client/revision-splitter.ts';
+import { supportsReliableProgress } from '../../../store/etcd-client/server-version.ts';
 
 const event = (modRevision: number, name = 'a'): WatchEvent => ({
   type: 'put',

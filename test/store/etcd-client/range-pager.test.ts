@@ -1,11 +1,10 @@
-import { expect, it } from '@jest/globals';
-import { maxPageBytes } from '../../../store/etcd-client/endpoint.js';
-import { RangePager } from '../../../store/etcd-client/range-pager.js';
-import { connectEtcd, prefixEnd, StoreError } from '../../../store/index.js';
-import { ModelStore } from '../../contracts/model-store.js';
-import { txnOf } from '../../contracts/operations.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { runEtcd } from '../etcd-server/running-etcd.js';
+import { maxPageBytes } from '../../../store/etcd-client/endpoint.ts';
+import { RangePager } from '../../../store/etcd-client/range-pager.ts';
+import { connectEtcd, prefixEnd, StoreError } from '../../../store/index.ts';
+import { ModelStore } from '../../contracts/model-store.ts';
+import { txnOf } from '../../contracts/operations.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { runEtcd } from '../etcd-server/running-etcd.ts';
 
 const all = { key: Buffer.from('k/'), end: prefixEnd(Buffer.from('k/')) };
 const large = Buffer.alloc(2 ** 20);

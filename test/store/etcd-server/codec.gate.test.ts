@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import Long from 'long';
 import protobuf from 'protobufjs-8';
-import { messageType, methodType, untypedMessage } from '../../../store/etcd-server/codec.js';
-import { encodeChunked } from '../../../store/etcd-server/chunked-encoder.js';
-import { schema, type ProtoFieldDescriptor } from '../../../store/etcd-server/schema.js';
+import { messageType, methodType, untypedMessage } from '../../../store/etcd-server/codec.ts';
+import { encodeChunked } from '../../../store/etcd-server/chunked-encoder.ts';
+import { schema, type ProtoFieldDescriptor } from '../../../store/etcd-server/schema.ts';
 
 const file = new URL('../../../../schemas/etcd/rpc.json', import.meta.url);
 const root = protobuf.Root.fromJSON(

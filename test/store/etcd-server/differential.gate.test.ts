@@ -1,12 +1,11 @@
 // Sends the same random requests to a real etcd and to frontdesk. The responses must be equal
 // except for the cluster and member IDs. A failure prints the preceding requests.
-import { expect, it } from '@jest/globals';
-import type { PartialMessage } from '../../../store/etcd-server/codec.js';
-import type { Methods, RequestOp, WatchResponse } from '../../../store/etcd-server/messages.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { EtcdProcess, etcdVersion } from '../../support/programs/etcd-process.js';
-import { RawClient } from './raw-client.js';
-import { runEtcd } from './running-etcd.js';
+import type { PartialMessage } from '../../../store/etcd-server/codec.ts';
+import type { Methods, RequestOp, WatchResponse } from '../../../store/etcd-server/messages.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { EtcdProcess, etcdVersion } from '../../support/programs/etcd-process.ts';
+import { RawClient } from './raw-client.ts';
+import { runEtcd } from './running-etcd.ts';
 
 type Path = keyof Methods;
 interface Step {

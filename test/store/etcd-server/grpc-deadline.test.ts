@@ -1,10 +1,9 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
-import { expect, it } from '@jest/globals';
-import { methodType } from '../../../store/etcd-server/codec.js';
-import { extendDeadline } from '../../../store/etcd-server/grpc-deadline.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { runApi } from './running-api.js';
+import { methodType } from '../../../store/etcd-server/codec.ts';
+import { extendDeadline } from '../../../store/etcd-server/grpc-deadline.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { runApi } from './running-api.ts';
 
 it.each([
   ['49999u', '150m'],

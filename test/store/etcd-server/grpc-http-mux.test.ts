@@ -2,14 +2,13 @@
 import { readFile, rm } from 'node:fs/promises';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { checkServerIdentity } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { credentials } from '@grpc/grpc-js';
-import { methodType } from '../../../store/etcd-server/codec.js';
-import { startEtcdApi, type EtcdApi } from '../../../store/etcd-api.js';
-import { openMember, type Member } from '../../../store/index.js';
-import { makeEtcdTls, type EtcdTlsFixture } from '../../support/certificates/etcd-tls.js';
-import { base64 } from './running-api.js';
-import { RawClient } from './raw-client.js';
+import { methodType } from '../../../store/etcd-server/codec.ts';
+import { startEtcdApi, type EtcdApi } from '../../../store/etcd-api.ts';
+import { openMember, type Member } from '../../../store/index.ts';
+import { makeEtcdTls, type EtcdTlsFixture } from '../../support/certificates/etcd-tls.ts';
+import { base64 } from './running-api.ts';
+import { RawClient } from './raw-client.ts';
 
 let tls: EtcdTlsFixture;
 let ca: Buffer;

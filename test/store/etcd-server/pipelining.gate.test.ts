@@ -2,12 +2,11 @@
 import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
 import { connect } from 'node:tls';
-import { expect, it } from '@jest/globals';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { startEtcdApi } from '../../../store/etcd-api.js';
-import { openMember } from '../../../store/index.js';
-import { putOp, txnOf } from '../../contracts/operations.js';
-import { base64, runApi } from './running-api.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.ts';
+import { startEtcdApi } from '../../../store/etcd-api.ts';
+import { openMember } from '../../../store/index.ts';
+import { putOp, txnOf } from '../../contracts/operations.ts';
+import { base64, runApi } from './running-api.ts';
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 

@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { Client, credentials, Metadata, type ClientDuplexStream } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
-import { methodType, type PartialMessage } from '../../../store/etcd-server/codec.js';
-import type { Methods } from '../../../store/etcd-server/messages.js';
+import { methodType, type PartialMessage } from '../../../store/etcd-server/codec.ts';
+import type { Methods } from '../../../store/etcd-server/messages.ts';
 
 export interface Failure {
   readonly code: number;

@@ -1,6 +1,6 @@
 // Starts the full etcd API (gRPC, gateway, health and metrics) for an in-memory member.
-import { startEtcdApi, type EtcdApi, type EtcdApiOptions } from '../../../store/etcd-api.js';
-import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
+import { startEtcdApi, type EtcdApi, type EtcdApiOptions } from '../../../store/etcd-api.ts';
+import { openMember, type Member, type MemberOptions } from '../../../store/index.ts';
 
 export interface RunningApi {
   readonly url: string;

@@ -2,9 +2,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startEtcdServer, type EtcdServerOptions } from '../../../store/etcd-server/server.js';
-import type { EtcdServer } from '../../../store/etcd-server/server.js';
-import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
+import { startEtcdServer, type EtcdServerOptions } from '../../../store/etcd-server/server.ts';
+import type { EtcdServer } from '../../../store/etcd-server/server.ts';
+import { openMember, type Member, type MemberOptions } from '../../../store/index.ts';
 
 export interface RunningEtcd {
   readonly url: string;

@@ -6,16 +6,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { credentials } from '@grpc/grpc-js';
-import { afterEach, describe, expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../apiserver/pki/certificates.js';
-import { bytes, put, putOp, text, txnOf } from '../../contracts/operations.js';
-import { RawClient } from './raw-client.js';
-import { base64, post, runApi } from './running-api.js';
-import { runEtcd, type RunningEtcd } from './running-etcd.js';
+} from '../../../apiserver/pki/certificates.ts';
+import { bytes, put, putOp, text, txnOf } from '../../contracts/operations.ts';
+import { RawClient } from './raw-client.ts';
+import { base64, post, runApi } from './running-api.ts';
+import { runEtcd, type RunningEtcd } from './running-etcd.ts';
 
 const closers: (() => Promise<void> | void)[] = [];
 

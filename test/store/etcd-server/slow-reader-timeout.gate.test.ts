@@ -1,14 +1,13 @@
 // Tests clients that stop sending or reading, over gRPC and through the gateway.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
-import { encodeGrpcFrame } from '../../../store/consensus/peers/connection.js';
-import { until } from '../../support/until.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { base64, runApi, type RunningApi } from './running-api.js';
-import { RawClient } from './raw-client.js';
+import { encodeGrpcFrame } from '../../../store/consensus/peers/connection.ts';
+import { until } from '../../support/until.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { base64, runApi, type RunningApi } from './running-api.ts';
+import { RawClient } from './raw-client.ts';
 
 const slowReaderTimeoutMs = 200;
 let running: RunningApi;

@@ -4,10 +4,9 @@ import { connect, constants } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers';
-import { expect, it } from '@jest/globals';
-import { preface } from '../../../store/etcd-server/http2-authority.js';
-import { runEtcd } from './running-etcd.js';
-import { maxStreamsPerIteration, StreamGate } from '../../../store/etcd-server/stream-gate.js';
+import { preface } from '../../../store/etcd-server/http2-authority.ts';
+import { runEtcd } from './running-etcd.ts';
+import { maxStreamsPerIteration, StreamGate } from '../../../store/etcd-server/stream-gate.ts';
 
 it('spreads a burst of streams over several event-loop iterations, even if some are reset', async () => {
   const begun = [0];

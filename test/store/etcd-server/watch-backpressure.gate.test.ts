@@ -1,11 +1,10 @@
 // Tests watches with many events and clients that read slowly or not at all.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { methodType } from '../../../store/etcd-server/codec.js';
-import type { WatchRequest, WatchResponse } from '../../../store/etcd-server/messages.js';
-import { all, bytes, put, putOp, text, txnOf } from '../../contracts/operations.js';
-import { RawClient, type RawStream } from './raw-client.js';
-import { runApi } from './running-api.js';
-import { runEtcd, type RunningEtcd } from './running-etcd.js';
+import { methodType } from '../../../store/etcd-server/codec.ts';
+import type { WatchRequest, WatchResponse } from '../../../store/etcd-server/messages.ts';
+import { all, bytes, put, putOp, text, txnOf } from '../../contracts/operations.ts';
+import { RawClient, type RawStream } from './raw-client.ts';
+import { runApi } from './running-api.ts';
+import { runEtcd, type RunningEtcd } from './running-etcd.ts';
 
 let etcd: RunningEtcd;
 let client: RawClient;

@@ -2,13 +2,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.js';
-import { connectEtcd, openBackup, type KeyValueStore } from '../../../store/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { EtcdProcess } from '../../support/programs/etcd-process.js';
-import { ctl } from '../backup/etcd-fixture.js';
+import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.ts';
+import { connectEtcd, openBackup, type KeyValueStore } from '../../../store/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { EtcdProcess } from '../../support/programs/etcd-process.ts';
+import { ctl } from '../backup/etcd-fixture.ts';
 
 /** With these settings, etcd commits its database only when it stops, or for a compaction. */
 const args = ['--backend-batch-interval=1h', '--backend-batch-limit=100000'];

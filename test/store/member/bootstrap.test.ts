@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { bootstrapNewCluster, joinCluster } from '../../../store/member/bootstrap.js';
-import { probePeerUrl } from '../../../store/member/probe-peer-url.js';
-import { infoOf, urlOf } from './start/start-cases.js';
+import { bootstrapNewCluster, joinCluster } from '../../../store/member/bootstrap.ts';
+import { probePeerUrl } from '../../../store/member/probe-peer-url.ts';
+import { infoOf, urlOf } from './start/start-cases.ts';
 
 const plan = {
   name: 'b',

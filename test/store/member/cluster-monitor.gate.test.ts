@@ -1,9 +1,8 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import type { ClusterEvent, Member, MemberInfo, MemberOptions } from '../../../store/index.js';
-import { Peers } from '../../../store/consensus/peers/peers.js';
-import { putOp, txnOf } from '../../contracts/operations.js';
-import { until } from '../../support/until.js';
-import { TestNodes, metricValues, retryOn } from './test-nodes.js';
+import type { ClusterEvent, Member, MemberInfo, MemberOptions } from '../../../store/index.ts';
+import { Peers } from '../../../store/consensus/peers/peers.ts';
+import { putOp, txnOf } from '../../contracts/operations.ts';
+import { until } from '../../support/until.ts';
+import { TestNodes, metricValues, retryOn } from './test-nodes.ts';
 
 let nodes: TestNodes;
 beforeEach(() => {

@@ -2,15 +2,14 @@
 // through any member.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
-import { FaultInjector } from '../../../store/fault-injection.js';
-import { openMember, type Member } from '../../../store/index.js';
-import { hasStarted, memberWrite } from '../../../store/state/members.js';
-import { putOp, txnOf } from '../../contracts/operations.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
+import { FaultInjector } from '../../../store/fault-injection.ts';
+import { openMember, type Member } from '../../../store/index.ts';
+import { hasStarted, memberWrite } from '../../../store/state/members.ts';
+import { putOp, txnOf } from '../../contracts/operations.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.ts';
 
 const code = (expected: string) => ({ code: expected });
 

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { changeText } from '../backend/change-file.js';
-import { put, TestNodes, valueOf } from './test-nodes.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { changeText } from '../backend/change-file.ts';
+import { put, TestNodes, valueOf } from './test-nodes.ts';
 
 it('a damaged leader completes no snapshot, and an intact member takes over', async () => {
   const nodes = new TestNodes();

@@ -2,12 +2,11 @@
 import { cpSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
-import { restoreBackup } from '../../../store/backup/restore.js';
-import { historyIdKey } from '../../../store/state/history-id.js';
-import { until } from '../../support/until.js';
-import { TestNodes, metricValues, put, retryOn, valueOf } from './test-nodes.js';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
+import { restoreBackup } from '../../../store/backup/restore.ts';
+import { historyIdKey } from '../../../store/state/history-id.ts';
+import { until } from '../../support/until.ts';
+import { TestNodes, metricValues, put, retryOn, valueOf } from './test-nodes.ts';
 
 const names = ['a', 'b', 'c'];
 let nodes: TestNodes;

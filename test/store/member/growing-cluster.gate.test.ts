@@ -1,9 +1,8 @@
 // Tests growing a cluster from one member, and members that return after an absence.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { join } from 'node:path';
-import { Peers } from '../../../store/consensus/peers/peers.js';
-import { until } from '../../support/until.js';
-import { bytes, put, TestNodes, valueOf, retryOn } from './test-nodes.js';
+import { Peers } from '../../../store/consensus/peers/peers.ts';
+import { until } from '../../support/until.ts';
+import { bytes, put, TestNodes, valueOf, retryOn } from './test-nodes.ts';
 
 const code = (expected: string) => ({ code: expected });
 

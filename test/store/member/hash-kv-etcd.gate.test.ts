@@ -1,9 +1,8 @@
 // Applies the same seeded history to a member and to a real etcd. HashKV must match at revisions
 // that both retain. The hash covers the stored bytes, so operators can compare the two directly.
-import { expect, it } from '@jest/globals';
-import { openMember, type Member, type Op } from '../../../store/index.js';
-import { describeWithEtcd } from '../../support/programs/describe-with-etcd.js';
-import { etcdctl, EtcdProcess } from '../../support/programs/etcd-process.js';
+import { openMember, type Member, type Op } from '../../../store/index.ts';
+import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
+import { etcdctl, EtcdProcess } from '../../support/programs/etcd-process.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,6 @@
 // The health of a simulated member, whose request timeout is 7 s.
-import { expect, it, jest } from '@jest/globals';
-import { MemberHealth } from '../../../store/member/health.js';
-import { startedCluster } from '../../store-simulation/started-cluster.js';
+import { MemberHealth } from '../../../store/member/health.ts';
+import { startedCluster } from '../../store-simulation/started-cluster.ts';
 
 function monitor({ life }) {
   const causes = [];

@@ -1,7 +1,6 @@
 // When a leader that cannot serve tries to transfer its leadership.
-import { expect, it } from '@jest/globals';
-import { MemberHealth } from '../../../store/member/health.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { MemberHealth } from '../../../store/member/health.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 it('tries again at the next poll if no voter was active, and later once a transfer has started', async () => {
   const clock = new SteppedClock();

@@ -1,14 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { sleep } from '../../../runtime/time/clock.js';
-import { openMember } from '../../../store/index.js';
-import { dataDirStorage } from '../../../store/member/member-storage.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
-import { metricValues, put, TestNodes, valueOf } from './test-nodes.js';
+import { sleep } from '../../../runtime/time/clock.ts';
+import { openMember } from '../../../store/index.ts';
+import { dataDirStorage } from '../../../store/member/member-storage.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
+import { metricValues, put, TestNodes, valueOf } from './test-nodes.ts';
 
 /** Starts three members, each with a database whose commits can be held. */
 async function startCluster() {

@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
-import { leaderTermKey, openMember } from '../../../store/index.js';
-import { putOp, txnOf } from '../../contracts/operations.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { until } from '../../support/until.js';
-import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.js';
-import { Memory } from '../../../runtime/memory/memory.js';
+import { leaderTermKey, openMember } from '../../../store/index.ts';
+import { putOp, txnOf } from '../../contracts/operations.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { until } from '../../support/until.ts';
+import { bytes, put, retryOn, TestNodes, valueOf } from './test-nodes.ts';
+import { Memory } from '../../../runtime/memory/memory.ts';
 
 it.each(['down', 'removed'])(
   "a member's heap alarm rejects puts on the others until it is %s",

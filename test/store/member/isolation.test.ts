@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { noTransport } from '../../../store/consensus/transport.js';
-import { openMember } from '../../../store/index.js';
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
-import { all, putOp, txnOf } from '../../contracts/operations.js';
+import { noTransport } from '../../../store/consensus/transport.ts';
+import { openMember } from '../../../store/index.ts';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
+import { all, putOp, txnOf } from '../../contracts/operations.ts';
 
 /** Returns a clock that tracks its pending timers. */
 function countingClock(): Clock & { readonly waiting: Set<symbol> } {

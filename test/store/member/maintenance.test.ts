@@ -1,11 +1,10 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
-import { until } from '../../support/until.js';
-import { bytes, put } from './test-nodes.js';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { openMember, type Member, type MemberOptions } from '../../../store/index.ts';
+import { until } from '../../support/until.ts';
+import { bytes, put } from './test-nodes.ts';
 
 const code = (expected: string) => ({ code: expected });
 

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { reportSpace, SlowSyncReporter } from '../../../store/member/notices.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { reportSpace, SlowSyncReporter } from '../../../store/member/notices.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 it('a slow fsync is reported with its duration, at most once a minute', async () => {
   const clock = new SteppedClock();

@@ -1,15 +1,14 @@
-import { expect, it } from '@jest/globals';
-import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.js';
-import { snapshotChunks } from '../../../store/consensus/snapshot/stream.js';
-import { memoryBackendStorage } from '../../../store/consensus/backend-storage.js';
+import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.ts';
+import { snapshotChunks } from '../../../store/consensus/snapshot/stream.ts';
+import { memoryBackendStorage } from '../../../store/consensus/backend-storage.ts';
 import {
   noTransport,
   type SnapshotMessage,
   type TransportHandlers,
-} from '../../../store/consensus/transport.js';
-import { observedTransport } from '../../../store/member/observed-transport.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { openMachine } from '../state/machines.js';
+} from '../../../store/consensus/transport.ts';
+import { observedTransport } from '../../../store/member/observed-transport.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { openMachine } from '../state/machines.ts';
 
 const snapshot = { index: 9, term: 1, membership: { voters: [1n, 2n], learners: [] } };
 const message: SnapshotMessage = { type: 'snapshot', from: 2n, to: 1n, term: 1, snapshot };

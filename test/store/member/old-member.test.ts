@@ -1,14 +1,13 @@
 // What happens to the database of a member that has run for a long time.
 import fs from 'node:fs';
-import { beforeEach, expect, it } from '@jest/globals';
-import { openMember } from '../../../store/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.js';
-import { until } from '../../support/until.js';
-import { useFiles } from '../../support/use-files.js';
-import { changeText, leakPage } from '../backend/change-file.js';
-import { findUnaccountedPages } from '../backend/page-accounts.js';
-import { put, valueOf } from './test-nodes.js';
+import { openMember } from '../../../store/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { DeferredTimerClock } from '../../support/clocks/deferred-timer-clock.ts';
+import { until } from '../../support/until.ts';
+import { useFiles } from '../../support/use-files.ts';
+import { changeText, leakPage } from '../backend/change-file.ts';
+import { findUnaccountedPages } from '../backend/page-accounts.ts';
+import { put, valueOf } from './test-nodes.ts';
 
 const database = 'data/member/snap/db';
 const dayMs = 24 * 3_600_000;

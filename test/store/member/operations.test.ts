@@ -1,8 +1,7 @@
 // The rules of `member list`, `member remove` and a join, on the states that each test gives.
-import { describe, expect, it } from '@jest/globals';
-import { StoreError } from '../../../store/errors.js';
-import { Operations } from '../../../store/member/operations.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { StoreError } from '../../../store/errors.ts';
+import { Operations } from '../../../store/member/operations.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 const idOf = (name) => BigInt(`0x${name}`);
 

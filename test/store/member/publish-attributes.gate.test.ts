@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { TestNodes } from './test-nodes.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { TestNodes } from './test-nodes.ts';
 
 it('each member of a cluster publishes a random ID of its first start', async () => {
   const nodes = new TestNodes();

@@ -1,10 +1,9 @@
 // The repair of real files over real connections. store-simulation/repair.test.ts has its conditions.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { until } from '../../support/until.js';
-import { changeText } from '../backend/change-file.js';
-import { metricValues, put, TestNodes, valueOf } from './test-nodes.js';
+import { until } from '../../support/until.ts';
+import { changeText } from '../backend/change-file.ts';
+import { metricValues, put, TestNodes, valueOf } from './test-nodes.ts';
 
 let nodes;
 const pathOf = (name, file = 'snap/db') => join(nodes.root, name, 'member', file);

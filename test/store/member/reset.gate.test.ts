@@ -1,4 +1,3 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,8 +7,8 @@ import {
   type Member,
   type MemberOptions,
   type WatchBatch,
-} from '../../../store/index.js';
-import { all, bytes, deleteOp, putOp, range, txnOf } from '../../contracts/operations.js';
+} from '../../../store/index.ts';
+import { all, bytes, deleteOp, putOp, range, txnOf } from '../../contracts/operations.ts';
 
 const keyValue = (key: string, value = 'seed') => ({ key: bytes(key), value: bytes(value) });
 

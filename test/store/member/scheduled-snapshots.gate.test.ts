@@ -1,9 +1,8 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
-import { TestNodes } from './test-nodes.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { until } from '../../support/until.ts';
+import { TestNodes } from './test-nodes.ts';
 
 it('a member without a quorum takes no scheduled snapshot, and keeps the confirmed one', async () => {
   const nodes = new TestNodes();

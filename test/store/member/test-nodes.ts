@@ -3,13 +3,13 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
-import { systemClock } from '../../../runtime/time/clock.js';
-import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.js';
-import { Peers } from '../../../store/consensus/peers/peers.js';
-import { freePorts } from '../../support/network/free-ports.js';
-import { IdleClock } from '../../support/clocks/idle-clock.js';
-import { until } from '../../support/until.js';
+import { openMember, type Member, type MemberOptions } from '../../../store/index.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.ts';
+import { Peers } from '../../../store/consensus/peers/peers.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { IdleClock } from '../../support/clocks/idle-clock.ts';
+import { until } from '../../support/until.ts';
 
 export class TestNodes {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-nodes-'));

@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
-import { openBbolt } from '../../../store/backup/bbolt-reader.js';
-import { openBytes } from '../../../store/backup/byte-source.js';
-import { withoutDigest } from '../../../store/backup/digest.js';
-import { statusOfSource } from '../../../store/backup/status.js';
-import { openMember } from '../../../store/index.js';
-import { countKeys } from '../../../store/recovery/count-keys.js';
-import { Random } from '../../store-simulation/random.js';
-import { onTestFinished } from '../../support/cleanup.js';
+import { openBbolt } from '../../../store/backup/bbolt-reader.ts';
+import { openBytes } from '../../../store/backup/byte-source.ts';
+import { withoutDigest } from '../../../store/backup/digest.ts';
+import { statusOfSource } from '../../../store/backup/status.ts';
+import { openMember } from '../../../store/index.ts';
+import { countKeys } from '../../../store/recovery/count-keys.ts';
+import { Random } from '../../store-simulation/random.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
 
 it('countKeys agrees with snapshot status before, during and after compactions', async () => {
   const member = await openMember({

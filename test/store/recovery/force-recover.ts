@@ -1,6 +1,6 @@
-import { systemClock } from '../../../runtime/time/clock.js';
-import { recoverDataDir } from '../../../store/index.js';
-import { Random } from '../../store-simulation/random.js';
+import { systemClock } from '../../../runtime/time/clock.ts';
+import { recoverDataDir } from '../../../store/index.ts';
+import { Random } from '../../store-simulation/random.ts';
 
 /** Each recovery in a process chooses other IDs. */
 let seed = process.pid;

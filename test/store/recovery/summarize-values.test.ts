@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { describeValue } from '../../../apiserver/storage/describe-value.js';
-import { findOrigin, summarizeValues } from '../../../store/recovery/summarize-values.js';
-import { encodeKeyValue } from '../../../store/state/codec.js';
-import { encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
+import { describeValue } from '../../../apiserver/storage/describe-value.ts';
+import { findOrigin, summarizeValues } from '../../../store/recovery/summarize-values.ts';
+import { encodeKeyValue } from '../../../store/state/codec.ts';
+import { encodeRevisionKey } from '../../../store/state/mvcc/revision.ts';
 
 /** A write without a value is a deletion. */
 const summarize = (writes) =>

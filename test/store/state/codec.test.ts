@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { parseRevisionKey, encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
+import { parseRevisionKey, encodeRevisionKey } from '../../../store/state/mvcc/revision.ts';
 import {
   decodeAlarm,
   decodeKeyValue,
@@ -8,11 +7,11 @@ import {
   encodeAlarm,
   encodeKeyValue,
   encodeLease,
-} from '../../../store/state/codec.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { bytes, deleteOp, putOp } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { apply, command, openMachine, withLmdb } from './machines.js';
+} from '../../../store/state/codec.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { bytes, deleteOp, putOp } from '../../contracts/operations.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { apply, command, openMachine, withLmdb } from './machines.ts';
 
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
 const counter = fc.maxSafeNat();

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { historiesConflict } from '../../../store/state/history-id.js';
+import { historiesConflict } from '../../../store/state/history-id.ts';
 
 it.each([
   ['1.aa', '1.bb', true],

@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { bytes, get, putOp, write } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { apply, command, openMachine } from './machines.js';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import type { StateMachine } from '../../../store/state/state-machine.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { bytes, get, putOp, write } from '../../contracts/operations.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { apply, command, openMachine } from './machines.ts';
 
 const grant = (machine: StateMachine, id: bigint, ttlSeconds: number) =>
   apply(machine, { type: 'lease-grant', id, ttlSeconds })[0];

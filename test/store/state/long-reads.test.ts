@@ -1,14 +1,13 @@
 // Tests that large reads and startup are spread over many event-loop iterations.
-import { describe, expect, it } from '@jest/globals';
-import type { KeyValue, RangeQuery } from '../../../store/index.js';
-import { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { all, bytes, deleteOp, putOp, rangeOp, text, txnOf } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { apply, command, finishCompaction, withLmdb } from './machines.js';
-import { fill, keys, openSlow } from './slow-machine.js';
-import { sortIncrementally } from '../../../runtime/scheduler/incremental.js';
-import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
+import type { KeyValue, RangeQuery } from '../../../store/index.ts';
+import { StateMachine } from '../../../store/state/state-machine.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { all, bytes, deleteOp, putOp, rangeOp, text, txnOf } from '../../contracts/operations.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { apply, command, finishCompaction, withLmdb } from './machines.ts';
+import { fill, keys, openSlow } from './slow-machine.ts';
+import { sortIncrementally } from '../../../runtime/scheduler/incremental.ts';
+import { Scheduler } from '../../../runtime/scheduler/scheduler.ts';
 
 /** The scheduler defers this many tasks for each event-loop iteration. */
 const tasksPerIteration = 3;

@@ -1,10 +1,9 @@
 // Tests that large entries are applied over many event-loop iterations, yet atomically.
-import { describe, expect, it } from '@jest/globals';
-import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { all, deleteOp, putOp, text } from '../../contracts/operations.js';
-import { apply, command, openMachine } from './machines.js';
-import { fill, keys, openSlow } from './slow-machine.js';
+import type { StateMachine } from '../../../store/state/state-machine.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { all, deleteOp, putOp, text } from '../../contracts/operations.ts';
+import { apply, command, openMachine } from './machines.ts';
+import { fill, keys, openSlow } from './slow-machine.ts';
 
 describe('an entry that writes many keys', () => {
   const wipe = command(deleteOp('k', 'l'), putOp('z'));

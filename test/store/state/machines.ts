@@ -2,14 +2,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Command, CommandResult } from '../../../store/state/command.js';
-import type { StateMachine, StateMachineOptions } from '../../../store/state/state-machine.js';
-import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
-import type { Backend, BackendWrite } from '../../../store/backend/backend.js';
-import type { Op, RangeResult } from '../../../store/index.js';
-import { all, txnOf } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { openStateMachine } from '../../support/stores/open-state-machine.js';
+import type { Command, CommandResult } from '../../../store/state/command.ts';
+import type { StateMachine, StateMachineOptions } from '../../../store/state/state-machine.ts';
+import { openLmdbBackend } from '../../../store/backend/lmdb-backend.ts';
+import type { Backend, BackendWrite } from '../../../store/backend/backend.ts';
+import type { Op, RangeResult } from '../../../store/index.ts';
+import { all, txnOf } from '../../contracts/operations.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { openStateMachine } from '../../support/stores/open-state-machine.ts';
 
 export const command = (...ops: Op[]): Command => ({ type: 'txn', txn: txnOf(ops) });
 

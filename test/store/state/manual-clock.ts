@@ -1,1 +1,1 @@
-export { SteppedClock as ManualClock } from '../../support/clocks/stepped-clock.js';
+export { SteppedClock as ManualClock } from '../../support/clocks/stepped-clock.ts';

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { historyIdWrite } from '../../../store/state/history-id.js';
-import { Members, encodeMember, memberWrite } from '../../../store/state/members.js';
-import { memoryBackend, type BackendWrite } from '../../../store/backend/backend.js';
-import type { MemberInfo } from '../../../store/index.js';
+import { historyIdWrite } from '../../../store/state/history-id.ts';
+import { Members, encodeMember, memberWrite } from '../../../store/state/members.ts';
+import { memoryBackend, type BackendWrite } from '../../../store/backend/backend.ts';
+import type { MemberInfo } from '../../../store/index.ts';
 
 const member = (id: bigint, overrides: Partial<MemberInfo> = {}): MemberInfo => ({
   id,

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { onlyUpdates } from '../../../store/state/only-updates.js';
-import { put, putOp, txnOf } from '../../contracts/operations.js';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+import { onlyUpdates } from '../../../store/state/only-updates.ts';
+import { put, putOp, txnOf } from '../../contracts/operations.ts';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 
 it.each([
   [true, 'a value that grows by 1,024 bytes', txnOf([putOp('old', 'x'.repeat(1_025))])],

@@ -1,14 +1,13 @@
 // Crashes random histories after each commit, then reopens and replays them. The result must equal
 // that of an uninterrupted run.
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import type { Command } from '../../../store/state/command.js';
-import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
-import { all, drain, plainBatch, plainRange } from '../../contracts/operations.js';
-import { step, type Step } from '../../contracts/random-cases.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { finishCompaction, openMachine, recordCommits, withLmdb } from './machines.js';
+import type { Command } from '../../../store/state/command.ts';
+import type { StateMachine } from '../../../store/state/state-machine.ts';
+import { memoryBackend, type Backend } from '../../../store/backend/backend.ts';
+import { all, drain, plainBatch, plainRange } from '../../contracts/operations.ts';
+import { step, type Step } from '../../contracts/random-cases.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { finishCompaction, openMachine, recordCommits, withLmdb } from './machines.ts';
 
 function commandOf(of: Step): Command {
   switch (of.type) {

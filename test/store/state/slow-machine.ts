@@ -1,11 +1,11 @@
 // A state machine whose deferred tasks the test runs itself, and enough keys to make it yield
 // often.
-import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { putOp } from '../../contracts/operations.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
-import { apply, command, openMachine } from './machines.js';
-import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
+import type { StateMachine } from '../../../store/state/state-machine.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { putOp } from '../../contracts/operations.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
+import { apply, command, openMachine } from './machines.ts';
+import { Scheduler } from '../../../runtime/scheduler/scheduler.ts';
 
 /** Opens a machine that yields every few keys, and returns it with its queue of deferred tasks. */
 export function openSlow(backend = memoryBackend()) {

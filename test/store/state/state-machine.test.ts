@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import type { Command } from '../../../store/state/command.js';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import type { Command } from '../../../store/state/command.ts';
 import {
   all,
   bytes,
@@ -11,9 +10,9 @@ import {
   range,
   rangeOp,
   txnOf,
-} from '../../contracts/operations.js';
-import { openInMemoryStore } from '../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../support/clocks/stepped-clock.js';
+} from '../../contracts/operations.ts';
+import { openInMemoryStore } from '../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../support/clocks/stepped-clock.ts';
 import {
   apply,
   command,
@@ -23,7 +22,7 @@ import {
   openMachine,
   recordCommits,
   withLmdb,
-} from './machines.js';
+} from './machines.ts';
 
 /** A varied history, with one list of commands per log entry. */
 const history: readonly Command[][] = [

@@ -4,12 +4,11 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../support/cleanup.js';
-import { program } from '../../support/program.js';
-import { until } from '../../support/until.js';
-import { fixturePath } from './server.js';
-import { names, recordedPeerUrls, ThreeMembers } from './three-members.js';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { program } from '../../support/program.ts';
+import { until } from '../../support/until.ts';
+import { fixturePath } from './server.ts';
+import { names, recordedPeerUrls, ThreeMembers } from './three-members.ts';
 
 it('three members of 0.4.0 open with every write, and agree on a new history ID', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));

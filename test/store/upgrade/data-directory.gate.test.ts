@@ -4,10 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { firstOfFormat3, releases } from '../../release/releases.js';
-import { program } from '../../support/program.js';
-import { base64, fixturePath, readStore, startFixtureServer } from './server.js';
+import { firstOfFormat3, releases } from '../../release/releases.ts';
+import { program } from '../../support/program.ts';
+import { base64, fixturePath, readStore, startFixtureServer } from './server.ts';
 
 let scratch, directory, expected, originalCa, server;
 const readCa = () => readFileSync(join(directory, 'data/pki/ca.crt'), 'utf8');

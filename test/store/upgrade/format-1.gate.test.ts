@@ -2,11 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { openMember } from '../../../store/index.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { put, valueOf } from '../member/test-nodes.js';
-import { fixturePath } from './server.js';
+import { openMember } from '../../../store/index.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { put, valueOf } from '../member/test-nodes.ts';
+import { fixturePath } from './server.ts';
 
 it('a data directory of 6aae9dd opens with every acknowledged write, and reopens after more writes', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));

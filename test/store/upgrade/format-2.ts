@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { nodeDisk } from '../../../store/consensus/wal/disk.js';
-import { isSegmentName } from '../../../store/consensus/wal/segments.js';
-import { openExistingWal, Wal } from '../../../store/consensus/wal/wal.js';
+import { nodeDisk } from '../../../store/consensus/wal/disk.ts';
+import { isSegmentName } from '../../../store/consensus/wal/segments.ts';
+import { openExistingWal, Wal } from '../../../store/consensus/wal/wal.ts';
 
 const walDirOf = (dataDir) => join(dataDir, 'member', 'wal');
 

@@ -3,14 +3,13 @@
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { restoreBackup } from '../../../store/backup/restore.js';
-import { openBackup } from '../../../store/import-etcd/open-backup.js';
-import { until } from '../../support/until.js';
-import { changeText } from '../backend/change-file.js';
-import { bytes, put, TestNodes, valueOf } from '../member/test-nodes.js';
-import { forceRecover } from '../recovery/force-recover.js';
-import { hasCompressedValues, readFormat, rewriteAsFormat2 } from './format-2.js';
+import { restoreBackup } from '../../../store/backup/restore.ts';
+import { openBackup } from '../../../store/import-etcd/open-backup.ts';
+import { until } from '../../support/until.ts';
+import { changeText } from '../backend/change-file.ts';
+import { bytes, put, TestNodes, valueOf } from '../member/test-nodes.ts';
+import { forceRecover } from '../recovery/force-recover.ts';
+import { hasCompressedValues, readFormat, rewriteAsFormat2 } from './format-2.ts';
 
 const large = 'compressible '.repeat(10_000);
 let nodes;

@@ -4,8 +4,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { archiveFixture } from './server.js';
-import { names, recordedPeerUrls, ThreeMembers } from './three-members.js';
+import { archiveFixture } from './server.ts';
+import { names, recordedPeerUrls, ThreeMembers } from './three-members.ts';
 
 const [checkout, commit] = process.argv.slice(2);
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-record-'));

@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { archiveFixture, base64, readStore, startFixtureServer } from './server.js';
+import { archiveFixture, base64, readStore, startFixtureServer } from './server.ts';
 
 const [checkout, commit] = process.argv.slice(2);
 const main = resolve(checkout, 'dist/bundle/frontdesk/main.js');

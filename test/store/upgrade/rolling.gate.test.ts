@@ -4,16 +4,15 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { lastRelease } from '../../release/releases.js';
-import { onTestFinished } from '../../support/cleanup.js';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { describeNeeding } from '../../support/needing.js';
-import { program } from '../../support/program.js';
-import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.js';
-import { until } from '../../support/until.js';
-import { startServer } from './server.js';
-import { clusterFlags, freeUrls, names, ThreeMembers } from './three-members.js';
+import { lastRelease } from '../../release/releases.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { describeNeeding } from '../../support/needing.ts';
+import { program } from '../../support/program.ts';
+import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.ts';
+import { until } from '../../support/until.ts';
+import { startServer } from './server.ts';
+import { clusterFlags, freeUrls, names, ThreeMembers } from './three-members.ts';
 
 const describeWithHistory = describeNeeding('a clone with all commits', hasHistory(lastRelease));
 

@@ -6,8 +6,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { ApiClient } from '../../support/clients/api-client.js';
-import { freePorts } from '../../support/network/free-ports.js';
+import { ApiClient } from '../../support/clients/api-client.ts';
+import { freePorts } from '../../support/network/free-ports.ts';
 
 export const fixturePath = (name) =>
   fileURLToPath(new URL(`../../../../test/store/upgrade/${name}`, import.meta.url));

@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { freePorts } from '../../support/network/free-ports.js';
-import { until } from '../../support/until.js';
-import { allKeys, base64 } from './server.js';
+import { freePorts } from '../../support/network/free-ports.ts';
+import { until } from '../../support/until.ts';
+import { allKeys, base64 } from './server.ts';
 
 export const names = ['a', 'b', 'c'];
 

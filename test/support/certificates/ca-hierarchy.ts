@@ -3,8 +3,8 @@ import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../apiserver/pki/certificates.js';
-import { createIntermediate } from './intermediate-ca.js';
+} from '../../../apiserver/pki/certificates.ts';
+import { createIntermediate } from './intermediate-ca.ts';
 
 export const validity = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 

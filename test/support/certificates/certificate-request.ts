@@ -11,7 +11,7 @@ import {
   set,
   utf8String,
   type Der,
-} from '../../../apiserver/pki/der-writer.js';
+} from '../../../apiserver/pki/der-writer.ts';
 
 export interface TestCsr {
   /** Base64-encoded PEM, as in spec.request. */

@@ -12,7 +12,7 @@ import {
   set,
   time,
   utf8String,
-} from '../../../apiserver/pki/der-writer.js';
+} from '../../../apiserver/pki/der-writer.ts';
 
 const small = (value) => integer(Uint8Array.of(value));
 const extension = (id, value) => sequence(oid(id), octetString(value));

@@ -4,10 +4,10 @@ import {
   createCa,
   generatePrivateKey,
   signPublicKey,
-} from '../../../apiserver/pki/certificates.js';
-import { memberServerName } from '../../../apiserver/pki/member-certificate.js';
-import { caCommonName, validity } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
+} from '../../../apiserver/pki/certificates.ts';
+import { memberServerName } from '../../../apiserver/pki/member-certificate.ts';
+import { caCommonName, validity } from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
 
 export const createClusterCa = () => createCa(caCommonName, validity(systemTimeMs(), 3650));
 

@@ -7,10 +7,10 @@ import {
   createClientCertificate,
   createServerCertificate,
   type KeyPair,
-} from '../../../apiserver/pki/certificates.js';
-import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
-import { validity } from '../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../runtime/time/clock.js';
+} from '../../../apiserver/pki/certificates.ts';
+import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.ts';
+import { validity } from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
 
 export class EnvtestCertificates {
   readonly #valid = validity(systemTimeMs(), 7);

@@ -6,9 +6,9 @@ import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../apiserver/pki/certificates.js';
-import type { EtcdClientTls } from '../../../store/index.js';
-import type { EtcdTls } from '../programs/etcd-process.js';
+} from '../../../apiserver/pki/certificates.ts';
+import type { EtcdClientTls } from '../../../store/index.ts';
+import type { EtcdTls } from '../programs/etcd-process.ts';
 
 export interface EtcdTlsFixture {
   /** The caller must remove this directory. */

@@ -1,6 +1,6 @@
 // Creates intermediate CAs. Clients send the intermediate certificate along with their own.
 import { createPrivateKey, createPublicKey, sign } from 'node:crypto';
-import { createCa, type KeyPair, type Validity } from '../../../apiserver/pki/certificates.js';
+import { createCa, type KeyPair, type Validity } from '../../../apiserver/pki/certificates.ts';
 import {
   bitString,
   oid,
@@ -12,7 +12,7 @@ import {
   utf8String,
   time,
   booleanTrue,
-} from '../../../apiserver/pki/der-writer.js';
+} from '../../../apiserver/pki/der-writer.ts';
 
 /** Creates a CA certificate that is signed by `issuer`. */
 export function createIntermediate(

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { connect, type TLSSocket } from 'node:tls';
-import { WatchStream } from './watch-stream.js';
+import { WatchStream } from './watch-stream.ts';
 
 export type Json = Record<string, any>; // oxlint-disable-line typescript/no-explicit-any -- tests reach into bodies and let expect() complain
 

@@ -1,7 +1,6 @@
 // Asserts that a response is a kube-apiserver Status with the given code, reason and message
 // substring.
-import { expect } from '@jest/globals';
-import type { ApiResponse } from './api-client.js';
+import type { ApiResponse } from './api-client.ts';
 
 /** The code and reason, such as `404 NotFound`. */
 export type Failure = `${number} ${string}`;

@@ -1,7 +1,7 @@
 // One HTTP/2 connection to a TestServer, with any number of concurrent requests.
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
-import type { HttpResponse, HttpRequestOptions, TestServer } from '../servers/running-server.js';
+import type { HttpResponse, HttpRequestOptions, TestServer } from '../servers/running-server.ts';
 
 export class Http2Client {
   readonly session: ClientHttp2Session;

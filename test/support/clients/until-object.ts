@@ -1,5 +1,5 @@
 // The waits of a cluster, for tests that have only a client.
-import { createWaits } from '../../../cluster/test-controls/wait-for.js';
+import { createWaits } from '../../../cluster/test-controls/wait-for.ts';
 
 const waitsOf = (client) =>
   createWaits(

@@ -1,7 +1,7 @@
 // Collects the events of one open watch in order. `next` waits for one event, and `until` reads up
 // to a condition. Both reject if the stream ends first.
 import type { IncomingMessage } from 'node:http';
-import type { Json } from './api-client.js';
+import type { Json } from './api-client.ts';
 
 export interface ReceivedEvent {
   readonly type: string;

@@ -1,7 +1,7 @@
 // A system clock that holds timers of at least `heldFromMs` (one minute by default) until the test
 // fires them. Tests can then trigger bookmarks and compactions without waiting, while shorter
 // timers run normally.
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
 
 interface Task {
   readonly delayMs: number;

@@ -1,4 +1,4 @@
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
 
 /**
  * A clock whose timers work but whose time of day stands still, in the middle of a second.

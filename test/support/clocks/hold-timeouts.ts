@@ -1,5 +1,4 @@
-import { jest } from '@jest/globals';
-import { onTestFinished } from '../cleanup.js';
+import { onTestFinished } from '../cleanup.ts';
 
 /**
  * Keeps each `AbortSignal.timeout` of at least `minMs` from expiring during the test. Calls to

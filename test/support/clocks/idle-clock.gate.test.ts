@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { sleep } from '../../../runtime/time/clock.js';
-import { onTestFinished } from '../cleanup.js';
-import { IdleClock } from './idle-clock.js';
+import { sleep } from '../../../runtime/time/clock.ts';
+import { onTestFinished } from '../cleanup.ts';
+import { IdleClock } from './idle-clock.ts';
 
 it('IdleClock runs timers by itself, and does not count the time of a blocked process', async () => {
   const clock = new IdleClock();

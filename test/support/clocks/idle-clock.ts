@@ -2,7 +2,7 @@
 // has nothing else to do, so a slow disk, a busy core or a pause cannot expire a request. A test of
 // a timeout calls pause(), and then advances the clock itself.
 import { performance } from 'node:perf_hooks';
-import { SteppedClock } from './stepped-clock.js';
+import { SteppedClock } from './stepped-clock.ts';
 
 /** The real time between two checks for work. */
 const checkIntervalMs = 3;

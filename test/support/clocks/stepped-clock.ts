@@ -1,5 +1,5 @@
 // A fake clock that moves only when a test advances it. Due timers then run in order.
-import type { Clock } from '../../../runtime/time/clock.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
 
 interface Task {
   readonly dueMs: number;

@@ -3,9 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it } from '@jest/globals';
-import { packagePath } from '../../../apiserver/paths.js';
-import { onTestFinished } from '../cleanup.js';
+import { packagePath } from '../../../apiserver/paths.ts';
+import { onTestFinished } from '../cleanup.ts';
 
 it('hides Helm and kustomize, and exits with 0 if TMPDIR has already been removed', () => {
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));

@@ -5,9 +5,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, it } from '@jest/globals';
-import { packagePath } from '../../../apiserver/paths.js';
-import { onTestFinished } from '../cleanup.js';
+import { packagePath } from '../../../apiserver/paths.ts';
+import { onTestFinished } from '../cleanup.ts';
 
 // Each test that fails for another reason has an assertion, so that only that reason can fail it.
 const failures = `

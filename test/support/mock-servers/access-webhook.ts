@@ -2,7 +2,7 @@
 // --authorization-webhook-config-file.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startWebhook } from './webhook-server.js';
+import { startWebhook } from './webhook-server.ts';
 
 export interface AccessReviewSpec {
   readonly user?: string;

@@ -7,8 +7,7 @@ import * as https from 'node:https';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { jest } from '@jest/globals';
-import { onTestFinished } from '../cleanup.js';
+import { onTestFinished } from '../cleanup.ts';
 
 /** Without `tls`, it serves plain HTTP. A test can replace `handle` and `handleUpgrade`. */
 export async function startBackend(tls?: https.ServerOptions) {

@@ -1,6 +1,6 @@
 // The two-version custom resource Host and its conversion webhook. v1 has `spec.host` and
 // `spec.port`; v2 has `spec.address`.
-import { startWebhook, type WebhookServer } from './webhook-server.js';
+import { startWebhook, type WebhookServer } from './webhook-server.ts';
 
 interface ConversionRequest {
   readonly uid: string;

@@ -2,9 +2,9 @@
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from 'jose';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { switching } from './webhook-server.js';
-import { systemClock } from '../../../runtime/time/clock.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.ts';
+import { switching } from './webhook-server.ts';
+import { systemClock } from '../../../runtime/time/clock.ts';
 
 export interface IssuerKey {
   readonly id: string;

@@ -1,7 +1,7 @@
 // A test webhook: an HTTPS server with its own CA and a response that the test controls.
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.ts';
 
 export interface Review {
   readonly apiVersion: string;

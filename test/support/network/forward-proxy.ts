@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, request as httpRequest } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
-import { onTestFinished } from '../cleanup.js';
+import { onTestFinished } from '../cleanup.ts';
 
 /** A test can set `refusal` to the status with which the proxy answers a CONNECT request. */
 export async function startForwardProxy() {

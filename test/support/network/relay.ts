@@ -1,7 +1,7 @@
 // A TCP relay on loopback in front of a kubeconfig's server, which breaks chosen connections.
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { onTestFinished } from '../cleanup.js';
+import { onTestFinished } from '../cleanup.ts';
 
 /** `cut` closes a connection in order, `reset` sends RST, and `stall` drops all further data. */
 export const relayFaults = ['cut', 'reset', 'stall'];

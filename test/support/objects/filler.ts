@@ -1,6 +1,6 @@
-import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { kubernetesTypes, refName } from '../../../apiserver/schema/type-registry.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.ts';
+import { kubernetesTypes, refName } from '../../../apiserver/schema/type-registry.ts';
 
 /** Sample values for types that have custom serialization. */
 const values: Readonly<Record<string, readonly Json[]>> = {

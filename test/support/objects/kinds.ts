@@ -1,8 +1,8 @@
 // The built-in kinds, configured as in a server.
-import { customResourceDefinition } from '../../../apiserver/crd/crd-strategy.js';
-import type { Kind } from '../../../apiserver/kinds/kind.js';
-import { builtInKinds } from '../../../apiserver/kinds/built-in-kinds.js';
-import { defaultRelease } from '../../../apiserver/releases/release.js';
+import { customResourceDefinition } from '../../../apiserver/crd/crd-strategy.ts';
+import type { Kind } from '../../../apiserver/kinds/kind.ts';
+import { builtInKinds } from '../../../apiserver/kinds/built-in-kinds.ts';
+import { defaultRelease } from '../../../apiserver/releases/release.ts';
 
 /** Returns the built-in kinds with the given Service CIDR. */
 export const kindsOver = (range: string): Readonly<Record<string, Kind>> =>

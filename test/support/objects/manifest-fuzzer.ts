@@ -1,6 +1,6 @@
 // Seeded mutations of manifests for fuzzing. They change values (wrong types, unusual numbers,
 // missing and unknown fields) or the JSON text (truncated, replaced and inserted bytes).
-import type { Json } from '../clients/api-client.js';
+import type { Json } from '../clients/api-client.ts';
 
 export class ManifestFuzzer {
   private state: number;

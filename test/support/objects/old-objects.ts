@@ -1,5 +1,5 @@
 // Stored values that need a conversion or a default, with the field as kube-apiserver 1.34 serves it.
-import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.js';
+import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.ts';
 
 /** Encodes an object with the field numbers of its own version, under the name of `storedVersion`. */
 function encode(object, storedVersion: string): Buffer {

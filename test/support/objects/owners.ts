@@ -1,5 +1,5 @@
 // Builders for the tests of owners and dependents.
-import { crd, crdVersion } from './objects.js';
+import { crd, crdVersion } from './objects.ts';
 
 /** The metadata of a dependent that blocks the foreground deletion of its owners. */
 export const dependentOf = (...owners) => ({

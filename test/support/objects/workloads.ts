@@ -1,6 +1,6 @@
 // Builds workloads whose Pods have the label `app: <name>`.
-import { controllerReference } from '../../../apiserver/kinds/objects.js';
-import { observed, pod, timeAt } from '../servers/reconcile.js';
+import { controllerReference } from '../../../apiserver/kinds/objects.ts';
+import { observed, pod, timeAt } from '../servers/reconcile.ts';
 
 /** `behavior` goes into the template, so changing it starts a rollout. */
 export const podTemplate = (app, { image = 'nginx:1', behavior = undefined, ...spec } = {}) => ({

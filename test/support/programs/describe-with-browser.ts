@@ -2,7 +2,7 @@
 // reason in their title.
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { describeNeeding } from '../needing.js';
+import { describeNeeding } from '../needing.ts';
 
 const chromiumNames = ['chromium', 'chromium-browser', 'google-chrome'];
 

@@ -1,7 +1,7 @@
 // Registers tests that need a real etcd.
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { describeNeeding } from '../needing.js';
+import { describeNeeding } from '../needing.ts';
 
 /** Returns which of `etcd`, `etcdctl` and `others` are missing from the PATH. */
 export function missingEtcdPrograms(others: readonly string[] = []): readonly string[] {

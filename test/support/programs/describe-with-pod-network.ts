@@ -1,5 +1,5 @@
-import { requirePodPrograms } from '../../../checkers/test-controller/programs/requirements.js';
-import { describeNeeding } from '../needing.js';
+import { requirePodPrograms } from '../../../checkers/test-controller/programs/requirements.ts';
+import { describeNeeding } from '../needing.ts';
 
 const isAvailable = await requirePodPrograms([]).then(
   () => true,

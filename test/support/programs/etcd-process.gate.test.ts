@@ -1,8 +1,7 @@
 // Tests the etcd harness itself. Many tests rely on it to restart etcd on the same port with the
 // same data.
-import { afterEach, expect, it } from '@jest/globals';
-import { describeWithEtcd } from './describe-with-etcd.js';
-import { etcdctl, EtcdProcess, startEtcdCluster } from './etcd-process.js';
+import { describeWithEtcd } from './describe-with-etcd.ts';
+import { etcdctl, EtcdProcess, startEtcdCluster } from './etcd-process.ts';
 
 describeWithEtcd('a real etcd', () => {
   const running: EtcdProcess[] = [];

@@ -6,10 +6,10 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { missingEtcdPrograms } from './describe-with-etcd.js';
-import type { Output } from './kubectl.js';
-import { program } from '../program.js';
-import { freePorts } from '../network/free-ports.js';
+import { missingEtcdPrograms } from './describe-with-etcd.ts';
+import type { Output } from './kubectl.ts';
+import { program } from '../program.ts';
+import { freePorts } from '../network/free-ports.ts';
 
 /** Paths of PEM files. The server requires client certificates that are signed by `ca`. */
 export interface EtcdTls {

@@ -6,7 +6,7 @@ import { access, mkdir, rename, writeFile } from 'node:fs/promises';
 import { constants } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readZipEntry } from './zip.js';
+import { readZipEntry } from './zip.ts';
 
 /** This file runs from the build directory, four levels below the package root. */
 const root = fileURLToPath(new URL('../../../../', import.meta.url));

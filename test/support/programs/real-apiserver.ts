@@ -4,8 +4,8 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiClient } from '../clients/api-client.js';
-import { freePorts } from '../network/free-ports.js';
+import { ApiClient } from '../clients/api-client.ts';
+import { freePorts } from '../network/free-ports.ts';
 
 /**
  * Calls `use` with a client, the release, such as `1.34`, a function that kills and restarts the

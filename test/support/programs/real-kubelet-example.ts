@@ -1,7 +1,7 @@
 // A script for `runIsolated`. It runs one Pod on a real kubelet and prints its final status.
-import { startCluster } from '../../../cluster/index.js';
-import { busyboxImage, realPodFields, startRealKubelet } from './real-kubelet.js';
-import { until } from '../until.js';
+import { startCluster } from '../../../cluster/index.ts';
+import { busyboxImage, realPodFields, startRealKubelet } from './real-kubelet.ts';
+import { until } from '../until.ts';
 
 const cluster = await startCluster();
 await startRealKubelet(cluster.kubeconfigPath);

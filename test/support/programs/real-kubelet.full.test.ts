@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { runIsolated, whyNoRealKubelet } from './real-kubelet.js';
+import { runIsolated, whyNoRealKubelet } from './real-kubelet.ts';
 
 (whyNoRealKubelet() === undefined ? describe : describe.skip)('a real kubelet', () => {
   it('registers with frontdesk and runs a Pod', async () => {

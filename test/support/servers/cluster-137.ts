@@ -1,6 +1,5 @@
 // A Kubernetes 1.37 cluster that the tests of one file share.
-import { afterAll, beforeAll } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../cluster/index.js';
+import { startCluster, type Cluster } from '../../../cluster/index.ts';
 
 /** Registers the hooks that start and stop the cluster, and returns a function that gets it. */
 export function cluster137(options = {}): () => Cluster {

@@ -1,7 +1,7 @@
 // Starts in-process clusters that stop after each test, and provides sample objects for them.
-import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.js';
-import { onTestFinished } from '../cleanup.js';
-import { crd } from '../objects/objects.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
+import { onTestFinished } from '../cleanup.ts';
+import { crd } from '../objects/objects.ts';
 
 export async function start(options: ClusterOptions = {}): Promise<Cluster> {
   const cluster = await startCluster(options);

@@ -1,6 +1,6 @@
-import { defaultCompactionIntervalMs } from '../../../controllers/compactor.js';
-import type { ApiClient } from '../clients/api-client.js';
-import type { DeferredTimerClock } from '../clocks/deferred-timer-clock.js';
+import { defaultCompactionIntervalMs } from '../../../controllers/compactor.ts';
+import type { ApiClient } from '../clients/api-client.ts';
+import type { DeferredTimerClock } from '../clocks/deferred-timer-clock.ts';
 
 /** Fires the compactor's timer until `revision` is no longer readable. */
 export async function compact(

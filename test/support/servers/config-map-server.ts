@@ -1,11 +1,10 @@
 // A server for malformed-request tests. It has one ConfigMap, `taken`, and must still be ready
 // after the last test.
 import assert from 'node:assert/strict';
-import { afterAll, beforeAll } from '@jest/globals';
-import type { ApiClient } from '../clients/api-client.js';
-import type { Failure } from '../clients/failure.js';
-import { ownMapsOnly } from './flags.js';
-import { TestServer } from './running-server.js';
+import type { ApiClient } from '../clients/api-client.ts';
+import type { Failure } from '../clients/failure.ts';
+import { ownMapsOnly } from './flags.ts';
+import { TestServer } from './running-server.ts';
 
 export const configMaps = '/api/v1/namespaces/default/configmaps';
 

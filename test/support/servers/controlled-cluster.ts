@@ -1,9 +1,8 @@
 // One cluster for a test file of the test controls, with an HTTPS client. It is reset before each
 // test.
-import { afterAll, beforeAll, beforeEach } from '@jest/globals';
-import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.js';
-import { ApiClient } from '../clients/api-client.js';
-import { until } from '../until.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
+import { ApiClient } from '../clients/api-client.ts';
+import { until } from '../until.ts';
 
 export const configMaps = '/api/v1/namespaces/default/configmaps';
 

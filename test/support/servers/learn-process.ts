@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { findProgram } from '../programs/kubectl.js';
-import { program } from '../program.js';
+import { findProgram } from '../programs/kubectl.ts';
+import { program } from '../program.ts';
 
 export class LearnProcess {
   /** A single-use login link for the console. */

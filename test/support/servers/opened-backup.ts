@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
-import { program } from '../program.js';
+import { program } from '../program.ts';
 
 export async function openBackupProcess(args: readonly string[], env = process.env) {
   const child = spawn(process.execPath, [program, 'open', ...args], { env });

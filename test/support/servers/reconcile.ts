@@ -1,10 +1,9 @@
 // Fixtures for reconcilers: `reconcile` runs one against plain objects, and `simulatedCluster`
 // runs all of them in a cluster that the tests of a file share.
-import { afterEach, expect } from '@jest/globals';
-import { keyOf } from '../../../apiserver/apimachinery/object-key.js';
-import { formatTime } from '../../../apiserver/apimachinery/time.js';
-import { ObjectCache } from '../../../controllers/framework/reconcile/object-cache.js';
-import { testCluster } from '../../../cluster/testing/index.js';
+import { keyOf } from '../../../apiserver/apimachinery/object-key.ts';
+import { formatTime } from '../../../apiserver/apimachinery/time.ts';
+import { ObjectCache } from '../../../controllers/framework/reconcile/object-cache.ts';
+import { testCluster } from '../../../cluster/testing/index.ts';
 
 export const startMs = Date.parse('2026-01-01T00:00:00Z');
 

@@ -1,4 +1,4 @@
-import type { TraceMark } from '../../../store/trace.js';
+import type { TraceMark } from '../../../store/trace.ts';
 
 /** Selects the marks of one request, including those of its log entries and revisions. */
 export function selectRequestMarks(id: string, marks: readonly TraceMark[]): readonly TraceMark[] {

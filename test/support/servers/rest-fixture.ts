@@ -1,34 +1,34 @@
 // Runs the API server below the HTTP layer, over an in-memory store and a manually advanced clock.
-import { AdmissionChain } from '../../../apiserver/admission/chain.js';
+import { AdmissionChain } from '../../../apiserver/admission/chain.ts';
 import {
   createEntryLister,
   createEntryGetter,
   createNamespaceIterator,
-} from '../../../apiserver/admission/listers.js';
-import { defaultPlugins } from '../../../apiserver/admission/plugins/default-plugins.js';
-import { UnionAuthorizer } from '../../../apiserver/auth/authorization/union-authorizer.js';
-import { alwaysAllow } from '../../../apiserver/auth/authorization/always-allow-deny.js';
-import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
-import type { Resource, Verb } from '../../../apiserver/kinds/resource.js';
-import type { Kind } from '../../../apiserver/kinds/kind.js';
-import type { RestRequest, RestReply } from '../../../apiserver/rest/rest-request.js';
-import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import { RestHandler } from '../../../apiserver/rest/rest-handler.js';
-import { loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
-import { Validator } from '../../../apiserver/schema/validator.js';
-import { KeyLayout } from '../../../apiserver/storage/keys.js';
-import { createStorage } from '../../../cluster/server/storage-backend/create-storage.js';
-import type { WatchFrameEvent } from '../../../apiserver/storage/cache/watch-cache-types.js';
-import type { KeyValueStore } from '../../../store/index.js';
-import { openInMemoryStore } from '../stores/in-memory-store.js';
-import { SteppedClock } from '../clocks/stepped-clock.js';
-import { kindsOver } from '../objects/kinds.js';
-import { defaultRelease } from '../../../apiserver/releases/release.js';
-import { Memory } from '../../../runtime/memory/memory.js';
+} from '../../../apiserver/admission/listers.ts';
+import { defaultPlugins } from '../../../apiserver/admission/plugins/default-plugins.ts';
+import { UnionAuthorizer } from '../../../apiserver/auth/authorization/union-authorizer.ts';
+import { alwaysAllow } from '../../../apiserver/auth/authorization/always-allow-deny.ts';
+import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.ts';
+import type { Resource, Verb } from '../../../apiserver/kinds/resource.ts';
+import type { Kind } from '../../../apiserver/kinds/kind.ts';
+import type { RestRequest, RestReply } from '../../../apiserver/rest/rest-request.ts';
+import type { ApiDeps } from '../../../apiserver/api-deps.ts';
+import { RestHandler } from '../../../apiserver/rest/rest-handler.ts';
+import { loadBuiltInTypes } from '../../../apiserver/schema/type-registry.ts';
+import { Validator } from '../../../apiserver/schema/validator.ts';
+import { KeyLayout } from '../../../apiserver/storage/keys.ts';
+import { createStorage } from '../../../cluster/server/storage-backend/create-storage.ts';
+import type { WatchFrameEvent } from '../../../apiserver/storage/cache/watch-cache-types.ts';
+import type { KeyValueStore } from '../../../store/index.ts';
+import { openInMemoryStore } from '../stores/in-memory-store.ts';
+import { SteppedClock } from '../clocks/stepped-clock.ts';
+import { kindsOver } from '../objects/kinds.ts';
+import { defaultRelease } from '../../../apiserver/releases/release.ts';
+import { Memory } from '../../../runtime/memory/memory.ts';
 
 /** A request in a test. Omitted fields get defaults. */
 export interface TestRequest {

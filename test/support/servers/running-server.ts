@@ -4,10 +4,10 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseFlags } from '../../../cluster/flags/config.js';
-import { logLine } from '../../../cli/output/stderr-log.js';
-import { startServer, type RunningServer } from '../../../cluster/server/server.js';
-import { ApiClient } from '../clients/api-client.js';
+import { parseFlags } from '../../../cluster/flags/config.ts';
+import { logLine } from '../../../cli/output/stderr-log.ts';
+import { startServer, type RunningServer } from '../../../cluster/server/server.ts';
+import { ApiClient } from '../clients/api-client.ts';
 
 export interface HttpResponse {
   readonly code: number;
@@ -121,4 +121,4 @@ export class TestServer {
 
 export const configmaps = '/api/v1/namespaces/default/configmaps';
 
-export { configMap as configmap } from '../objects/objects.js';
+export { configMap as configmap } from '../objects/objects.ts';

@@ -7,9 +7,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ApiClient } from '../clients/api-client.js';
-import { ownMapsOnly } from './flags.js';
-import { program } from '../program.js';
+import { ApiClient } from '../clients/api-client.ts';
+import { ownMapsOnly } from './flags.ts';
+import { program } from '../program.ts';
 
 export interface Exit {
   readonly code: number | null;

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
-import { encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
-import { encodeKeyValue } from '../../../store/state/codec.js';
+import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.ts';
+import { encodeRevisionKey } from '../../../store/state/mvcc/revision.ts';
+import { encodeKeyValue } from '../../../store/state/codec.ts';
 
 const fixture = (name: string): string =>
   fileURLToPath(new URL(`../../../../test/fixtures/real-cluster/${name}`, import.meta.url));

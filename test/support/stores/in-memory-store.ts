@@ -1,9 +1,9 @@
 // Exposes the bare state machine as a store, for tests of code that depends on one.
-import { systemClock, type Clock } from '../../../runtime/time/clock.js';
-import type { KeyValueStore } from '../../../store/kv.js';
-import { LocalStore } from './local-store.js';
-import { memoryBackend } from '../../../store/backend/backend.js';
-import { openStateMachine } from './open-state-machine.js';
+import { systemClock, type Clock } from '../../../runtime/time/clock.ts';
+import type { KeyValueStore } from '../../../store/kv.ts';
+import { LocalStore } from './local-store.ts';
+import { memoryBackend } from '../../../store/backend/backend.ts';
+import { openStateMachine } from './open-state-machine.ts';
 
 const quotaBytesDefault = 2 * 2 ** 30;
 

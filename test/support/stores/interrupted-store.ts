@@ -1,6 +1,6 @@
 // Simulates a store outage: running watches end with an error, and reads and transactions fail
 // until the outage ends.
-import { StoreError, type KeyValueStore } from '../../../store/index.js';
+import { StoreError, type KeyValueStore } from '../../../store/index.ts';
 
 export class StoreOutage {
   #cut = new AbortController();

@@ -1,6 +1,6 @@
 // A KeyValueStore that applies commands directly to a state machine, without a Raft log.
-import type { Clock } from '../../../runtime/time/clock.js';
-import { StoreError } from '../../../store/errors.js';
+import type { Clock } from '../../../runtime/time/clock.ts';
+import { StoreError } from '../../../store/errors.ts';
 import type {
   GrantedLease,
   KeyValueStore,
@@ -13,10 +13,10 @@ import type {
   TxnResult,
   WatchBatch,
   WatchQuery,
-} from '../../../store/kv.js';
-import { quotaCost } from '../../../store/state/quota.js';
-import type { Command, CommandResult, StateMachine } from '../../../store/state/state-machine.js';
-import { checkTxn } from '../../../store/state/mvcc/txn-validation.js';
+} from '../../../store/kv.ts';
+import { quotaCost } from '../../../store/state/quota.ts';
+import type { Command, CommandResult, StateMachine } from '../../../store/state/state-machine.ts';
+import { checkTxn } from '../../../store/state/mvcc/txn-validation.ts';
 
 const expiryTickMs = 500;
 const maxTxnOps = 128;

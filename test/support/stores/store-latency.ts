@@ -1,6 +1,6 @@
 // A store decorator that delays each transaction by a pseudo-random number of event-loop
 // iterations. Data that was read earlier can change meanwhile, as with disk or network latency.
-import type { KeyValueStore } from '../../../store/index.js';
+import type { KeyValueStore } from '../../../store/index.ts';
 
 const maxIterations = 40;
 

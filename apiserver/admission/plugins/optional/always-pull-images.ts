@@ -1,10 +1,10 @@
 // The AlwaysPullImages plugin. Forces the pull policy to Always, so that a Pod cannot use an image
 // that is cached on the node without credentials to pull it.
-import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.js';
-import { quote } from '../../../apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
+import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.ts';
+import { quote } from '../../../apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
+import { matchObject, admissionForbidden } from '../../plugin-helpers.ts';
 
 const always = 'Always';
 

@@ -1,5 +1,5 @@
 // Checks a plugin's section of --admission-control-config-file.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 
 /**
  * Throws if the configuration has the wrong kind or apiVersion. A missing configuration is

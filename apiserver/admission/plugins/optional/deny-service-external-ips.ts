@@ -1,8 +1,8 @@
 // The DenyServiceExternalIPs plugin. Rejects new externalIPs, with which a user who can write
 // Services could intercept traffic (CVE-2020-8554). Existing addresses may stay.
-import { getStrings } from '../../../apimachinery/field-accessors.js';
-import type { AdmissionPlugin } from '../../chain.js';
-import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
+import { getStrings } from '../../../apimachinery/field-accessors.ts';
+import type { AdmissionPlugin } from '../../chain.ts';
+import { matchObject, admissionForbidden } from '../../plugin-helpers.ts';
 
 export const denyServiceExternalIps = (): AdmissionPlugin => ({
   name: 'DenyServiceExternalIPs',

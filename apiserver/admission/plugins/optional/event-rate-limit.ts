@@ -1,14 +1,14 @@
 // The EventRateLimit plugin. Limits the rate of Event writes per server, namespace, user, or source
 // and object. Excess requests get 429, and the event recorder drops or delays them.
-import { getObjects, getInt, getString } from '../../../apimachinery/field-accessors.js';
-import { ApiError, formatAggregate } from '../../../apimachinery/api-error.js';
-import { ownValue } from '../../../apimachinery/json/json.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { Clock } from '../../../../runtime/time/clock.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { matchObject } from '../../plugin-helpers.js';
-import { checkConfigurationKind } from './configuration.js';
-import { TokenBuckets } from './token-bucket.js';
+import { getObjects, getInt, getString } from '../../../apimachinery/field-accessors.ts';
+import { ApiError, formatAggregate } from '../../../apimachinery/api-error.ts';
+import { ownValue } from '../../../apimachinery/json/json.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { Clock } from '../../../../runtime/time/clock.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
+import { matchObject } from '../../plugin-helpers.ts';
+import { checkConfigurationKind } from './configuration.ts';
+import { TokenBuckets } from './token-bucket.ts';
 
 const keyFunctions: Readonly<Record<string, (request: AdmissionRequest) => string>> = {
   Server: () => '',

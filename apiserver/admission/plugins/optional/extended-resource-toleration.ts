@@ -5,11 +5,11 @@ import {
   getObjects,
   getOrCreateObject,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { isExtendedResource } from '../../../kinds/validation/resource-names.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { AdmissionPlugin } from '../../chain.js';
-import { matchObject } from '../../plugin-helpers.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { isExtendedResource } from '../../../kinds/validation/resource-names.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { AdmissionPlugin } from '../../chain.ts';
+import { matchObject } from '../../plugin-helpers.ts';
 
 export const extendedResourceToleration = (): AdmissionPlugin => ({
   name: 'ExtendedResourceToleration',

@@ -1,6 +1,6 @@
 // The ImagePolicyWebhook plugin. Sends an ImageReview to a backend that decides whether a Pod's
 // images are allowed, and caches the decision.
-import { errorMessage } from '../../../../runtime/text/error-message.js';
+import { errorMessage } from '../../../../runtime/text/error-message.ts';
 import {
   getObject,
   getObjects,
@@ -8,19 +8,19 @@ import {
   getInt,
   getString,
   getStringMap,
-} from '../../../apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { fairnessKey } from '../../../apimachinery/user-info.js';
-import { TtlCache } from '../../../../runtime/collections/ttl-cache.js';
-import { checkResponseKind } from '../../../webhook-client/response-kind.js';
-import { isResponseTooLarge } from '../../../webhook-client/response-limits.js';
-import { isQueueFull } from '../../../webhook-client/queue-full.js';
-import { callWithRetry } from '../../../webhook-client/retry.js';
-import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../../runtime/time/clock.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { admissionForbidden } from '../../plugin-helpers.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { stringifyJson } from '../../../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../../apimachinery/kube-object.ts';
+import { fairnessKey } from '../../../apimachinery/user-info.ts';
+import { TtlCache } from '../../../../runtime/collections/ttl-cache.ts';
+import { checkResponseKind } from '../../../webhook-client/response-kind.ts';
+import { isResponseTooLarge } from '../../../webhook-client/response-limits.ts';
+import { isQueueFull } from '../../../webhook-client/queue-full.ts';
+import { callWithRetry } from '../../../webhook-client/retry.ts';
+import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.ts';
+import type { Clock } from '../../../../runtime/time/clock.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
+import { admissionForbidden } from '../../plugin-helpers.ts';
 
 export interface ImagePolicyDeps {
   readonly client: WebhookClient;

@@ -1,8 +1,8 @@
 // The LimitPodHardAntiAffinityTopology plugin. Required Pod anti-affinity may use only the hostname
 // topology key, so that a Pod cannot exclude others from a whole zone.
-import { getObjects, getString } from '../../../apimachinery/field-accessors.js';
-import type { AdmissionPlugin } from '../../chain.js';
-import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
+import { getObjects, getString } from '../../../apimachinery/field-accessors.ts';
+import type { AdmissionPlugin } from '../../chain.ts';
+import { matchObject, admissionForbidden } from '../../plugin-helpers.ts';
 
 const allowedKey = 'kubernetes.io/hostname';
 const termsPath = ['podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];

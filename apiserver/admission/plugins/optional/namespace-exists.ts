@@ -1,8 +1,8 @@
 // The NamespaceExists plugin. Rejects writes to a namespace that does not exist. Unlike
 // NamespaceLifecycle, it also rejects deletes.
-import { notFound } from '../../../apimachinery/api-error.js';
-import type { AdmissionPlugin } from '../../chain.js';
-import { type EntryGetter, namespaces } from '../../listers.js';
+import { notFound } from '../../../apimachinery/api-error.ts';
+import type { AdmissionPlugin } from '../../chain.ts';
+import { type EntryGetter, namespaces } from '../../listers.ts';
 
 export const namespaceExists = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'NamespaceExists',

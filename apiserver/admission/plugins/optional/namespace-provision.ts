@@ -1,9 +1,9 @@
 // The NamespaceAutoProvision plugin. Creates a missing namespace when an object is created in it.
-import { ApiError } from '../../../apimachinery/api-error.js';
-import type { LocalClient } from '../../../apimachinery/local-client-types.js';
-import type { AdmissionPlugin } from '../../chain.js';
-import { type EntryGetter, namespaces } from '../../listers.js';
-import { admissionForbidden } from '../../plugin-helpers.js';
+import { ApiError } from '../../../apimachinery/api-error.ts';
+import type { LocalClient } from '../../../apimachinery/local-client-types.ts';
+import type { AdmissionPlugin } from '../../chain.ts';
+import { type EntryGetter, namespaces } from '../../listers.ts';
+import { admissionForbidden } from '../../plugin-helpers.ts';
 
 export const namespaceAutoProvision = (
   getEntry: EntryGetter,

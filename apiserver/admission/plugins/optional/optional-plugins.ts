@@ -1,26 +1,26 @@
 // The plugins that are off unless --enable-admission-plugins names them, as in kube-apiserver. This
 // module is loaded only when one is enabled. Each factory receives the plugin's section of the
 // admission configuration and throws if it is invalid.
-import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { LocalClient } from '../../../apimachinery/local-client-types.js';
-import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../../runtime/time/clock.js';
-import type { AdmissionPlugin } from '../../chain.js';
-import type { PluginDeps } from '../default-plugins.js';
-import { admissionForbidden } from '../../plugin-helpers.js';
-import { alwaysPullImages } from './always-pull-images.js';
-import { denyServiceExternalIps } from './deny-service-external-ips.js';
-import { eventRateLimit } from './event-rate-limit.js';
-import { extendedResourceToleration } from './extended-resource-toleration.js';
-import { imagePolicyWebhook } from './image-policy-webhook.js';
-import { limitPodAntiAffinity } from './limit-pod-anti-affinity.js';
-import { namespaceExists } from './namespace-exists.js';
-import { namespaceAutoProvision } from './namespace-provision.js';
-import { nodeRestriction } from './node-restriction/node-restriction.js';
-import { ownerReferences } from './owner-references.js';
-import { podNodeSelector } from './pod-node-selector.js';
-import { podTolerationRestriction } from './pod-toleration-restriction.js';
+import type { ResourceRegistry } from '../../../kinds/resource-registry.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { LocalClient } from '../../../apimachinery/local-client-types.ts';
+import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.ts';
+import type { Clock } from '../../../../runtime/time/clock.ts';
+import type { AdmissionPlugin } from '../../chain.ts';
+import type { PluginDeps } from '../default-plugins.ts';
+import { admissionForbidden } from '../../plugin-helpers.ts';
+import { alwaysPullImages } from './always-pull-images.ts';
+import { denyServiceExternalIps } from './deny-service-external-ips.ts';
+import { eventRateLimit } from './event-rate-limit.ts';
+import { extendedResourceToleration } from './extended-resource-toleration.ts';
+import { imagePolicyWebhook } from './image-policy-webhook.ts';
+import { limitPodAntiAffinity } from './limit-pod-anti-affinity.ts';
+import { namespaceExists } from './namespace-exists.ts';
+import { namespaceAutoProvision } from './namespace-provision.ts';
+import { nodeRestriction } from './node-restriction/node-restriction.ts';
+import { ownerReferences } from './owner-references.ts';
+import { podNodeSelector } from './pod-node-selector.ts';
+import { podTolerationRestriction } from './pod-toleration-restriction.ts';
 
 export interface OptionalPluginDeps extends PluginDeps {
   readonly resources: ResourceRegistry;

@@ -1,15 +1,15 @@
 // The OwnerReferencesPermissionEnforcement plugin. Changing ownerReferences can get an object
 // garbage-collected, so it requires permission to delete the object. Setting blockOwnerDeletion
 // delays the owner's deletion, so it requires permission to update the owner's finalizers.
-import type { Authorizer, ResourceAttributes } from '../../../auth/authorization/authorizer.js';
-import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
-import { quote } from '../../../apimachinery/api-error.js';
-import { equalJson } from '../../../apimachinery/json/json.js';
-import { parseApiVersion, type OwnerReference } from '../../../apimachinery/kube-object.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { admissionForbidden } from '../../plugin-helpers.js';
-import { yieldBeforeItem } from '../../../../runtime/scheduler/yield.js';
-import { markDenied } from '../../../auth/authorization/denial.js';
+import type { Authorizer, ResourceAttributes } from '../../../auth/authorization/authorizer.ts';
+import type { ResourceRegistry } from '../../../kinds/resource-registry.ts';
+import { quote } from '../../../apimachinery/api-error.ts';
+import { equalJson } from '../../../apimachinery/json/json.ts';
+import { parseApiVersion, type OwnerReference } from '../../../apimachinery/kube-object.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
+import { admissionForbidden } from '../../plugin-helpers.ts';
+import { yieldBeforeItem } from '../../../../runtime/scheduler/yield.ts';
+import { markDenied } from '../../../auth/authorization/denial.ts';
 
 type Owners = readonly OwnerReference[];
 type AccessCheck = ResourceAttributes & { readonly verb: 'delete' | 'update' };

@@ -4,17 +4,17 @@ import {
   getObject,
   getOrCreateObject,
   getStringMap,
-} from '../../../apimachinery/field-accessors.js';
-import { quote } from '../../../apimachinery/api-error.js';
-import { ownValue, setKey } from '../../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { quote } from '../../../apimachinery/api-error.ts';
+import { ownValue, setKey } from '../../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
 import {
   validateLabelValue,
   validateQualifiedName,
-} from '../../../apimachinery/validation/names.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import type { EntryGetter } from '../../listers.js';
-import { matchObject, admissionForbidden, readNamespace } from '../../plugin-helpers.js';
+} from '../../../apimachinery/validation/names.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
+import type { EntryGetter } from '../../listers.ts';
+import { matchObject, admissionForbidden, readNamespace } from '../../plugin-helpers.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

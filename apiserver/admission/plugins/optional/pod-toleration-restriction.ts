@@ -1,28 +1,28 @@
 // The PodTolerationRestriction plugin. Adds default tolerations to Pods and checks them against an
 // allowlist. Both come from the namespace's annotations, or else from the plugin configuration.
-import { getObjects, getOrCreateObject, isSet } from '../../../apimachinery/field-accessors.js';
-import { computeQosClass } from '../../../kinds/core/pod/pod-resources.js';
-import { parseJson } from '../../../apimachinery/json/json.js';
+import { getObjects, getOrCreateObject, isSet } from '../../../apimachinery/field-accessors.ts';
+import { computeQosClass } from '../../../kinds/core/pod/pod-resources.ts';
+import { parseJson } from '../../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import { type EntryGetter, memoizeByEntry } from '../../listers.js';
+} from '../../../apimachinery/kube-object.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
+import { type EntryGetter, memoizeByEntry } from '../../listers.ts';
 import {
   matchObject,
   admissionForbidden,
   unclassifiedError,
   readNamespace,
-} from '../../plugin-helpers.js';
-import { checkConfigurationKind } from './configuration.js';
+} from '../../plugin-helpers.ts';
+import { checkConfigurationKind } from './configuration.ts';
 import {
   isSuperset,
   createTolerationInterner,
   dropRedundantTolerations,
-} from './toleration-superset.js';
+} from './toleration-superset.ts';
 
 type Tolerations = readonly JsonObject[];
 

@@ -1,7 +1,7 @@
 // Decides whether one toleration is a superset of another, that is, tolerates every taint that the
 // other does.
-import { getInt, isSet, getString } from '../../../apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import { getInt, isSet, getString } from '../../../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 
 /**
  * A toleration prepared for comparison. The key and value are interned as numbers, because hundreds

@@ -1,7 +1,7 @@
 // The checks of the `baseline` level, which prevent known privilege escalations. They are listed in
 // reporting order, and the messages match upstream's PodSecurity plugin.
 // See https://kubernetes.io/docs/concepts/security/pod-security-standards/.
-import { inflect } from '../../../../runtime/text/pluralize.js';
+import { inflect } from '../../../../runtime/text/pluralize.ts';
 import {
   getObject,
   getObjects,
@@ -10,9 +10,9 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
-import { ownValue } from '../../../apimachinery/json/json.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { ownValue } from '../../../apimachinery/json/json.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   securityContextOf,
   formatNames,
@@ -25,7 +25,7 @@ import {
   type PodView,
   type Violation,
   reportUses,
-} from './pod-view.js';
+} from './pod-view.ts';
 
 const toSet = (list: string): ReadonlySet<string> => new Set(list.split(' '));
 

@@ -1,7 +1,7 @@
 // Parses a namespace's Pod Security labels, such as `pod-security.kubernetes.io/enforce=baseline`
 // and `pod-security.kubernetes.io/enforce-version=v1.30`, for the enforce, audit and warn modes.
-import { invalid, type FieldError } from '../../../apimachinery/validation/field-error.js';
-import { levels, formatStandard, type Level, type Standard } from './levels.js';
+import { invalid, type FieldError } from '../../../apimachinery/validation/field-error.ts';
+import { levels, formatStandard, type Level, type Standard } from './levels.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

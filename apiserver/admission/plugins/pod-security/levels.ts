@@ -1,11 +1,11 @@
 // Evaluates a Pod against a level of the Pod Security Standards, as defined in a given Kubernetes
 // version.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { Incremental } from '../../../apimachinery/incremental.js';
-import { defaultMinor } from '../../../releases/release.js';
-import { baseline } from './baseline.js';
-import { toPodView, type Control, type Violation } from './pod-view.js';
-import { restricted } from './restricted.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { Incremental } from '../../../apimachinery/incremental.ts';
+import { defaultMinor } from '../../../releases/release.ts';
+import { baseline } from './baseline.ts';
+import { toPodView, type Control, type Violation } from './pod-view.ts';
+import { restricted } from './restricted.ts';
 
 export const levels = ['privileged', 'baseline', 'restricted'] as const;
 export type Level = (typeof levels)[number];

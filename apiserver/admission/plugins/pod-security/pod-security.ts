@@ -1,34 +1,34 @@
 // The PodSecurity plugin. Rejects Pods that violate the enforce level of their namespace, and
 // applies the warn and audit levels to Pods and to workload resources.
-import { qualifiedName } from '../../../apimachinery/api-error.js';
-import { getObject, semanticDeepEqual, valueAt } from '../../../apimachinery/field-accessors.js';
-import { invalidObject } from '../../../apimachinery/validation/field-error.js';
+import { qualifiedName } from '../../../apimachinery/api-error.ts';
+import { getObject, semanticDeepEqual, valueAt } from '../../../apimachinery/field-accessors.ts';
+import { invalidObject } from '../../../apimachinery/validation/field-error.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
-import { runNowOrIncrementally } from '../../../../runtime/scheduler/yield.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
+} from '../../../apimachinery/kube-object.ts';
+import { runNowOrIncrementally } from '../../../../runtime/scheduler/yield.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
 import {
   memoizeByEntry,
   type EntryGetter,
   type NamespaceIterator,
   namespaces,
-} from '../../listers.js';
-import { admissionForbidden } from '../../plugin-helpers.js';
+} from '../../listers.ts';
+import { admissionForbidden } from '../../plugin-helpers.ts';
 import {
   formatPolicyLabels,
   isStricter,
   labelErrors,
   resolveStandards,
   type Standards,
-} from './labels.js';
-import { defaultRelease } from '../../../releases/release.js';
-import { formatViolations, formatStandard, findViolations, type Standard } from './levels.js';
-import type { Violation } from './pod-view.js';
-import { defaultPodSecuritySettings, type PodSecuritySettings } from './settings.js';
-import { andThen, type MaybePromise } from '../../../../runtime/concurrency/maybe-promise.js';
+} from './labels.ts';
+import { defaultRelease } from '../../../releases/release.ts';
+import { formatViolations, formatStandard, findViolations, type Standard } from './levels.ts';
+import type { Violation } from './pod-view.ts';
+import { defaultPodSecuritySettings, type PodSecuritySettings } from './settings.ts';
+import { andThen, type MaybePromise } from '../../../../runtime/concurrency/maybe-promise.ts';
 
 const pods = { group: '', version: 'v1', plural: 'pods' };
 

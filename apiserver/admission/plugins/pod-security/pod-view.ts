@@ -1,14 +1,14 @@
 // The view of a Pod that Pod Security checks use, and helpers that name the violators in messages,
 // such as `pod and containers "a", "b"`.
-import { inflect } from '../../../../runtime/text/pluralize.js';
+import { inflect } from '../../../../runtime/text/pluralize.ts';
 import {
   getObject,
   getObjects,
   getOptionalBool,
   getString,
   getStringMap,
-} from '../../../apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 
 export interface PodView {
   readonly annotations: Readonly<Record<string, string>>;

@@ -9,9 +9,9 @@ import {
   getOptionalInt,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { checkProcMount } from './baseline.js';
+} from '../../../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { checkProcMount } from './baseline.ts';
 import {
   securityContextOf,
   formatNames,
@@ -24,7 +24,7 @@ import {
   type PodView,
   type Violation,
   reportUses,
-} from './pod-view.js';
+} from './pod-view.ts';
 
 /** Since 1.25, Windows Pods are exempt from Linux-only checks. */
 const linuxOnly =

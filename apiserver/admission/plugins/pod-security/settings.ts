@@ -1,10 +1,10 @@
 // Parses the cluster-wide PodSecurityConfiguration: default standards for unlabeled namespaces, and
 // exemptions.
-import { getObject, getString, getStrings } from '../../../apimachinery/field-accessors.js';
-import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.js';
-import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
-import type { AdmissionRequest } from '../../chain.js';
-import { labelErrors, podSecurityLabelPrefix } from './labels.js';
+import { getObject, getString, getStrings } from '../../../apimachinery/field-accessors.ts';
+import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.ts';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { AdmissionRequest } from '../../chain.ts';
+import { labelErrors, podSecurityLabelPrefix } from './labels.ts';
 
 export interface PodSecuritySettings {
   /** The defaults, in the form of namespace labels. */

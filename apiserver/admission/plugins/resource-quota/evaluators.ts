@@ -1,30 +1,30 @@
 // Quota evaluators, which compute an object's usage. Pods, Services, PVCs and ResourceClaims have
 // their own entries in `evaluators`. All other resources use object counts.
-import { qualifiedName } from '../../../apimachinery/api-error.js';
-import { ownValue } from '../../../apimachinery/json/json.js';
+import { qualifiedName } from '../../../apimachinery/api-error.ts';
+import { ownValue } from '../../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
-import { quantityValue, type Quantity } from '../../../apimachinery/quantity.js';
-import { getStorageClassName } from '../../../kinds/core/persistent-volume-claim/columns.js';
-import type { Resource } from '../../../kinds/resource.js';
+} from '../../../apimachinery/kube-object.ts';
+import { quantityValue, type Quantity } from '../../../apimachinery/quantity.ts';
+import { getStorageClassName } from '../../../kinds/core/persistent-volume-claim/columns.ts';
+import type { Resource } from '../../../kinds/resource.ts';
 import {
   getObject,
   getObjects,
   getInt,
   getOptionalBool,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { asQuantity } from '../../../kinds/validation/quantities.js';
-import type { AdmissionRequest } from '../../chain.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { asQuantity } from '../../../kinds/validation/quantities.ts';
+import type { AdmissionRequest } from '../../chain.ts';
 import {
   isChargedUpdate,
   isPodQuotaResource,
   checkRequiredResources,
   podUsage,
-} from './pod-usage.js';
+} from './pod-usage.ts';
 
 /** Quantities by quota resource name. */
 export type UsageList = Map<string, Quantity>;

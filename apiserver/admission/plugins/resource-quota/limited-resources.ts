@@ -1,14 +1,14 @@
 // Implements `limitedResources` of ResourceQuotaConfiguration: resources that may be consumed only
 // if a quota covers them. By default, a resource that no quota names is unlimited.
-import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
-import { qualifiedName } from '../../../apimachinery/api-error.js';
-import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { getObjects, getString, getStrings } from '../../../apimachinery/field-accessors.js';
-import type { Resource } from '../../../kinds/resource.js';
-import type { QuotaEvaluator } from './evaluators.js';
-import type { ObjectUsage, Quota } from './quota.js';
-import { matchesScopes, parseScopeRequirements, type QuotaScope } from './scopes.js';
+import { compareUtf8 } from '../../../apimachinery/utf8-compare.ts';
+import { qualifiedName } from '../../../apimachinery/api-error.ts';
+import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { getObjects, getString, getStrings } from '../../../apimachinery/field-accessors.ts';
+import type { Resource } from '../../../kinds/resource.ts';
+import type { QuotaEvaluator } from './evaluators.ts';
+import type { ObjectUsage, Quota } from './quota.ts';
+import { matchesScopes, parseScopeRequirements, type QuotaScope } from './scopes.ts';
 
 export interface LimitedResource {
   /** The group-qualified resource name, such as `pods`. */

@@ -1,17 +1,17 @@
 // Computes a Pod's quota usage. Its requests and limits count until it terminates, and `count/pods`
 // counts it for as long as it exists.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import type { Quantity } from '../../../apimachinery/quantity.js';
-import { parseTime } from '../../../apimachinery/time.js';
-import { podQuotaUsage } from '../../../kinds/core/pod/effective-resources.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import type { Quantity } from '../../../apimachinery/quantity.ts';
+import { parseTime } from '../../../apimachinery/time.ts';
+import { podQuotaUsage } from '../../../kinds/core/pod/effective-resources.ts';
 import {
   getObject,
   getObjects,
   getOptionalInt,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { isHugePages, isNativeResource } from '../../../kinds/validation/resource-names.js';
-import type { AdmissionRequest } from '../../chain.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { isHugePages, isNativeResource } from '../../../kinds/validation/resource-names.ts';
+import type { AdmissionRequest } from '../../chain.ts';
 
 const one: Quantity = { nano: 10n ** 9n, format: 'DecimalSI' };
 const computeNames = ['cpu', 'memory', 'ephemeral-storage'];

@@ -1,12 +1,12 @@
 // A parsed ResourceQuota with its hard limits, usage and scopes.
-import { equalJson } from '../../../apimachinery/json/json.js';
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import { getObject } from '../../../apimachinery/field-accessors.js';
-import { quantityEntries } from '../../../kinds/validation/quantities.js';
-import type { Quantity } from '../../../apimachinery/quantity.js';
-import { memoizeByEntry } from '../../listers.js';
-import type { UsageList, QuotaEvaluator } from './evaluators.js';
-import { matchesScopes, parseQuotaScopes, type QuotaScope } from './scopes.js';
+import { equalJson } from '../../../apimachinery/json/json.ts';
+import type { KubeObject } from '../../../apimachinery/kube-object.ts';
+import { getObject } from '../../../apimachinery/field-accessors.ts';
+import { quantityEntries } from '../../../kinds/validation/quantities.ts';
+import type { Quantity } from '../../../apimachinery/quantity.ts';
+import { memoizeByEntry } from '../../listers.ts';
+import type { UsageList, QuotaEvaluator } from './evaluators.ts';
+import { matchesScopes, parseQuotaScopes, type QuotaScope } from './scopes.ts';
 
 export const resourceQuotas = { group: '', version: 'v1', plural: 'resourcequotas' };
 

@@ -1,23 +1,23 @@
 // The ResourceQuota plugin. Rejects writes that would exceed a quota of the namespace. The new
 // usage is committed together with the object, and only if the quotas are unchanged since this
 // check.
-import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
+import { compareUtf8 } from '../../../apimachinery/utf8-compare.ts';
 import {
   addQuantities,
   formatQuantity,
   type Quantity,
   zeroQuantity,
-} from '../../../apimachinery/quantity.js';
-import type { WritePrecondition } from '../../../storage/preconditions.js';
-import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
-import type { ListerSnapshot, EntryLister } from '../../listers.js';
-import { admissionForbidden } from '../../plugin-helpers.js';
-import { quotaPrecondition } from './usage-tracker.js';
-import { checkQuotaCoverage, type LimitedResource } from './limited-resources.js';
-import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
-import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
-import { matchesScopes } from './scopes.js';
-import { andThen, type MaybePromise } from '../../../../runtime/concurrency/maybe-promise.js';
+} from '../../../apimachinery/quantity.ts';
+import type { WritePrecondition } from '../../../storage/preconditions.ts';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.ts';
+import type { ListerSnapshot, EntryLister } from '../../listers.ts';
+import { admissionForbidden } from '../../plugin-helpers.ts';
+import { quotaPrecondition } from './usage-tracker.ts';
+import { checkQuotaCoverage, type LimitedResource } from './limited-resources.ts';
+import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.ts';
+import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.ts';
+import { matchesScopes } from './scopes.ts';
+import { andThen, type MaybePromise } from '../../../../runtime/concurrency/maybe-promise.ts';
 
 interface QuotaCheckDeps {
   readonly listObjects: EntryLister;

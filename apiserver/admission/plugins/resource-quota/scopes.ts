@@ -1,16 +1,16 @@
 // Quota scopes, which restrict a ResourceQuota to certain Pods or PVCs. Objects of other kinds
 // match no scope.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.js';
-import { computeQosClass } from '../../../kinds/core/pod/pod-resources.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.ts';
+import { computeQosClass } from '../../../kinds/core/pod/pod-resources.ts';
 import {
   getObject,
   getObjects,
   isSet,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
-import { isTerminating } from './pod-usage.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { isTerminating } from './pod-usage.ts';
 
 /** One of a quota's `scopes`, or a requirement of its scopeSelector. */
 export interface QuotaScope {

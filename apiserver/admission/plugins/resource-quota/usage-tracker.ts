@@ -1,26 +1,26 @@
 // Tracks ResourceQuota usage. Every write of an object updates status.used of its namespace's
 // quotas in the same transaction. Usage therefore stays correct after the initial count, and a
 // write during a recount changes the quota, which invalidates that count.
-import { formatQuantity, type Quantity, zeroQuantity } from '../../../apimachinery/quantity.js';
-import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
-import type { Resource } from '../../../kinds/resource.js';
-import { getOrCreateObject } from '../../../apimachinery/field-accessors.js';
-import type { StoredEntry } from '../../../storage/cache/entry.js';
-import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.js';
-import type { Codec } from '../../../storage/codec.js';
+import { formatQuantity, type Quantity, zeroQuantity } from '../../../apimachinery/quantity.ts';
+import type { ResourceRegistry } from '../../../kinds/resource-registry.ts';
+import type { Resource } from '../../../kinds/resource.ts';
+import { getOrCreateObject } from '../../../apimachinery/field-accessors.ts';
+import type { StoredEntry } from '../../../storage/cache/entry.ts';
+import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.ts';
+import type { Codec } from '../../../storage/codec.ts';
 import {
   retry,
   type WritePrecondition,
   type RangeCondition,
-} from '../../../storage/preconditions.js';
-import type { PreconditionHook } from '../../../storage/storage-types.js';
-import { andThen } from '../../../../runtime/concurrency/maybe-promise.js';
-import { encodeKey } from '../../../storage/keys.js';
-import type { Clock } from '../../../../runtime/time/clock.js';
-import type { Op } from '../../../../store/index.js';
-import { snapshotCache, type ListerSnapshot } from '../../listers.js';
-import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
-import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
+} from '../../../storage/preconditions.ts';
+import type { PreconditionHook } from '../../../storage/storage-types.ts';
+import { andThen } from '../../../../runtime/concurrency/maybe-promise.ts';
+import { encodeKey } from '../../../storage/keys.ts';
+import type { Clock } from '../../../../runtime/time/clock.ts';
+import type { Op } from '../../../../store/index.ts';
+import { snapshotCache, type ListerSnapshot } from '../../listers.ts';
+import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.ts';
+import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.ts';
 
 interface UsageTrackerDeps {
   readonly resources: ResourceRegistry;

@@ -1,9 +1,9 @@
 // Exposes JWT claims as CEL values. As in kube-apiserver, every number is a double, and
 // `claims.a__dot__b` refers to the claim `a.b`.
-import { ownValue } from '../../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { unescapeIdentifier } from '../../../cel/schema/identifier-escaping.js';
-import { CelMap, CelList, type CelValue } from '../../../cel/interpreter/values.js';
+import { ownValue } from '../../../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../../apimachinery/kube-object.ts';
+import { unescapeIdentifier } from '../../../cel/schema/identifier-escaping.ts';
+import { CelMap, CelList, type CelValue } from '../../../cel/interpreter/values.ts';
 
 export function claimToCelValue(json: Json): CelValue {
   if (json === null || typeof json === 'boolean' || typeof json === 'string') return json;

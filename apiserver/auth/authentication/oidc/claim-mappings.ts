@@ -1,23 +1,23 @@
 // Parses and validates the claim mappings and validation rules of a JWT authenticator. Most fields
 // take either a claim or a CEL expression, but not both. `validators` lists the check for each
 // field and each combination.
-import { types } from '../../../cel/checker/types.js';
+import { types } from '../../../cel/checker/types.ts';
 import {
   getObject,
   getObjects,
   getOptionalString,
   getString,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   invalid,
   required,
   type FieldError,
-} from '../../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { validateDomainPrefixedPath } from '../../../apimachinery/validation/names.js';
-import type { AuthExpression } from '../../cel-expression.js';
-import { compileExpression, usesClaim, type CompileOptions } from './expressions.js';
-import { DuplicateChecker } from './duplicate-checker.js';
+} from '../../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { validateDomainPrefixedPath } from '../../../apimachinery/validation/names.ts';
+import type { AuthExpression } from '../../cel-expression.ts';
+import { compileExpression, usesClaim, type CompileOptions } from './expressions.ts';
+import { DuplicateChecker } from './duplicate-checker.ts';
 
 /** The source of a user attribute. `prefix` is prepended to the claim's value. */
 export type ClaimSource =

@@ -1,20 +1,20 @@
 // Maps the claims of a verified OIDC token to a user. Only the first error is reported, with
 // kube-apiserver's wording.
-import { errorMessage } from '../../../../runtime/text/error-message.js';
-import { CelList, type CelValue } from '../../../cel/interpreter/values.js';
-import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
-import { ownValue } from '../../../apimachinery/json/json.js';
+import { errorMessage } from '../../../../runtime/text/error-message.ts';
+import { CelList, type CelValue } from '../../../cel/interpreter/values.ts';
+import { jsonToCel } from '../../../cel/schema/json-to-cel.ts';
+import { ownValue } from '../../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   jsonKind,
-} from '../../../apimachinery/kube-object.js';
-import type { UserInfo } from '../../../apimachinery/user-info.js';
-import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.js';
-import { withAuthenticatedGroup } from '../implied-groups.js';
-import type { ClaimRules, JwtValidationRule, ClaimSource } from './claim-mappings.js';
-import { claimToCelValue } from './cel-claims.js';
+} from '../../../apimachinery/kube-object.ts';
+import type { UserInfo } from '../../../apimachinery/user-info.ts';
+import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.ts';
+import { withAuthenticatedGroup } from '../implied-groups.ts';
+import type { ClaimRules, JwtValidationRule, ClaimSource } from './claim-mappings.ts';
+import { claimToCelValue } from './cel-claims.ts';
 
 /** @throws Error with a message that is returned to the client. */
 export async function claimsToUser(claims: JsonObject, rules: ClaimRules): Promise<UserInfo> {

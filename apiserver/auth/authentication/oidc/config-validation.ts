@@ -5,18 +5,18 @@ import {
   getObjects,
   getBool,
   getString,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   forbiddenField,
   invalid,
   formatFieldErrors,
   tooMany,
   type FieldError,
-} from '../../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { parseClaimRules, type ClaimRules } from './claim-mappings.js';
-import { parseIssuerConfig, type IssuerConfig } from './issuer-config.js';
-import { DuplicateChecker } from './duplicate-checker.js';
+} from '../../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { parseClaimRules, type ClaimRules } from './claim-mappings.ts';
+import { parseIssuerConfig, type IssuerConfig } from './issuer-config.ts';
+import { DuplicateChecker } from './duplicate-checker.ts';
 
 export interface JwtRules extends ClaimRules {
   readonly issuer: IssuerConfig;

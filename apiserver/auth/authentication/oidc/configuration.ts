@@ -6,8 +6,8 @@ import {
   stringFields,
   configApiVersions,
   type ConfigKind,
-} from '../../../apimachinery/config-file.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/config-file.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 
 const mapping = struct('PrefixedClaimOrExpression', stringFields('claim', 'prefix', 'expression'));
 

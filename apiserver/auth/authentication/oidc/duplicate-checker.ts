@@ -1,5 +1,5 @@
 // Reports a Duplicate field error for each repeated value in a list.
-import { duplicate, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import { duplicate, type FieldError } from '../../../apimachinery/validation/field-error.ts';
 
 export class DuplicateChecker {
   readonly #seen = new Set<string>();

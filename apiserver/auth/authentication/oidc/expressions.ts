@@ -1,16 +1,16 @@
 // Compiles the CEL expressions of an AuthenticationConfiguration. An expression sees either the
 // token's `claims` or the mapped `user`.
-import { compile, CompileError, type CompiledExpression } from '../../../cel/environment.js';
-import { listOf, mapOf, types, type Type } from '../../../cel/checker/types.js';
-import { isSameType } from '../../../cel/checker/type-params.js';
-import { type Expression, getAstChildren } from '../../../cel/parser/ast.js';
-import { parse } from '../../../cel/parser/parser.js';
-import { Source } from '../../../cel/parser/source.js';
+import { compile, CompileError, type CompiledExpression } from '../../../cel/environment.ts';
+import { listOf, mapOf, types, type Type } from '../../../cel/checker/types.ts';
+import { isSameType } from '../../../cel/checker/type-params.ts';
+import { type Expression, getAstChildren } from '../../../cel/parser/ast.ts';
+import { parse } from '../../../cel/parser/parser.ts';
+import { Source } from '../../../cel/parser/source.ts';
 import {
   invalid,
   required,
   type FieldError,
-} from '../../../apimachinery/validation/field-error.js';
+} from '../../../apimachinery/validation/field-error.ts';
 
 const stringList = listOf(types.string);
 const userFields = new Map<string, Type>([

@@ -1,9 +1,9 @@
 // Fetches a JSON document from an OIDC issuer over HTTPS, with a timeout and a size limit.
 import { request } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
-import { parseJson } from '../../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { connectTlsTo } from '../../../../runtime/net/proxy.js';
+import { parseJson } from '../../../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import { connectTlsTo } from '../../../../runtime/net/proxy.ts';
 
 const maxBytes = 512 * 1024;
 const timeoutMs = 10_000;

@@ -1,14 +1,14 @@
 // Parses and validates the `issuer` of a JWT authenticator: its URLs, CA bundle and audiences.
-import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
+import { getString, getStrings } from '../../../apimachinery/field-accessors.ts';
 import {
   invalid,
   required,
   type FieldError,
-} from '../../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { pemBlocks } from '../../../apimachinery/pem.js';
-import { isCertificate } from '../../../kinds/validation/certificate-data.js';
-import { DuplicateChecker } from './duplicate-checker.js';
+} from '../../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { pemBlocks } from '../../../apimachinery/pem.ts';
+import { isCertificate } from '../../../kinds/validation/certificate-data.ts';
+import { DuplicateChecker } from './duplicate-checker.ts';
 
 export interface IssuerConfig {
   readonly url: string;

@@ -2,13 +2,13 @@
 // until it succeeds. The JWKS is refreshed periodically, and also when no cached key verifies a
 // token. The second kind of refresh is rate-limited, because any client can forge such a token.
 import type { JWTVerifyGetKey } from 'jose';
-import { stringifyJson } from '../../../apimachinery/json/json.js';
-import { loadJose } from '../../../../runtime/process/jose.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { clientTlsOptions } from '../../../../runtime/net/tls-options.js';
-import { sleep, type Clock } from '../../../../runtime/time/clock.js';
-import { fetchJson } from './fetch-json.js';
-import type { IssuerConfig } from './issuer-config.js';
+import { stringifyJson } from '../../../apimachinery/json/json.ts';
+import { loadJose } from '../../../../runtime/process/jose.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import { clientTlsOptions } from '../../../../runtime/net/tls-options.ts';
+import { sleep, type Clock } from '../../../../runtime/time/clock.ts';
+import { fetchJson } from './fetch-json.ts';
+import type { IssuerConfig } from './issuer-config.ts';
 
 const retryIntervalMs = 10_000;
 /** The refresh interval. A key that the issuer has removed stays valid for up to this long. */

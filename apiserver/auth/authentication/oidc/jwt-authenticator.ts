@@ -1,20 +1,20 @@
 // Authenticates JWTs from external OIDC issuers. The unverified `iss` claim selects the issuer,
 // whose keys must then verify the signature.
 import { setMaxListeners } from 'node:events';
-import { loadJose } from '../../../../runtime/process/jose.js';
-import { decodeUtf8 } from '../../../../runtime/text/utf8.js';
-import { errorMessage } from '../../../../runtime/text/error-message.js';
-import { parseJson } from '../../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
-import type { UserInfo } from '../../../apimachinery/user-info.js';
-import { yieldIfOverBudget } from '../../../../runtime/scheduler/yield.js';
-import { TtlCache } from '../../../../runtime/collections/ttl-cache.js';
-import { goList } from '../../authorization/rbac/escalation-check.js';
-import type { AudienceAwareAuthenticator, TokenAuthResult } from '../bearer-token.js';
-import { JwksCache, type JwksCacheDeps } from './jwks-cache.js';
-import type { JwtRules } from './config-validation.js';
-import { checkClaims, getIssuerClaim } from './standard-claims.js';
-import { claimsToUser } from './claims-to-user.js';
+import { loadJose } from '../../../../runtime/process/jose.ts';
+import { decodeUtf8 } from '../../../../runtime/text/utf8.ts';
+import { errorMessage } from '../../../../runtime/text/error-message.ts';
+import { parseJson } from '../../../apimachinery/json/json.ts';
+import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { UserInfo } from '../../../apimachinery/user-info.ts';
+import { yieldIfOverBudget } from '../../../../runtime/scheduler/yield.ts';
+import { TtlCache } from '../../../../runtime/collections/ttl-cache.ts';
+import { goList } from '../../authorization/rbac/escalation-check.ts';
+import type { AudienceAwareAuthenticator, TokenAuthResult } from '../bearer-token.ts';
+import { JwksCache, type JwksCacheDeps } from './jwks-cache.ts';
+import type { JwtRules } from './config-validation.ts';
+import { checkClaims, getIssuerClaim } from './standard-claims.ts';
+import { claimsToUser } from './claims-to-user.ts';
 
 /** The supported algorithms. `none` and the HMAC algorithms are deliberately excluded. */
 export const signingAlgorithms = ['ES', 'PS', 'RS'].flatMap((family) =>

@@ -1,15 +1,15 @@
 // Validates the standard claims of an ID token: issuer, audience and validity period (OpenID
 // Connect Core 1.0 §3.1.3.7).
-import { ownValue, stringifyJson } from '../../../apimachinery/json/json.js';
+import { ownValue, stringifyJson } from '../../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   jsonKind,
   stringOrEmpty,
   type Json,
   type JsonObject,
-} from '../../../apimachinery/kube-object.js';
-import { goList } from '../../authorization/rbac/escalation-check.js';
-import type { IssuerConfig } from './issuer-config.js';
+} from '../../../apimachinery/kube-object.ts';
+import { goList } from '../../authorization/rbac/escalation-check.ts';
+import type { IssuerConfig } from './issuer-config.ts';
 
 /** The clock skew allowed for `nbf`. No skew is allowed for `exp`. */
 const leewayMs = 60_000;

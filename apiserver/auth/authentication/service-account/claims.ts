@@ -5,7 +5,7 @@ import {
   stringOrEmpty,
   type Json,
   type JsonObject,
-} from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/kube-object.ts';
 
 /** An object reference. The UID distinguishes the object from a later one with the same name. */
 export interface BoundObjectRef {

@@ -1,9 +1,9 @@
 // Signs and verifies ServiceAccount tokens (RFC 7515).
-import { loadJose, type Jose } from '../../../../runtime/process/jose.js';
-import { decodeUtf8 } from '../../../../runtime/text/utf8.js';
-import { parseJson } from '../../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import type { ServiceAccountKey, SigningKey } from './keys.js';
+import { loadJose, type Jose } from '../../../../runtime/process/jose.ts';
+import { decodeUtf8 } from '../../../../runtime/text/utf8.ts';
+import { parseJson } from '../../../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { ServiceAccountKey, SigningKey } from './keys.ts';
 
 export async function sign(claims: JsonObject, key: SigningKey): Promise<string> {
   const { SignJWT } = await loadJose();

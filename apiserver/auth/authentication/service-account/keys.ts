@@ -1,7 +1,7 @@
 // Keys for ServiceAccount tokens. A key's ID is the digest of its public key. The key determines
 // the algorithm; a token's `alg` header is never trusted.
 import { createHash, createPublicKey, type KeyObject } from 'node:crypto';
-import { findPemLayoutError, parsePrivateKey } from '../../../pki/pem-file.js';
+import { findPemLayoutError, parsePrivateKey } from '../../../pki/pem-file.ts';
 
 export interface ServiceAccountKey {
   /** The `kid`: the SHA-256 digest of the SubjectPublicKeyInfo, as in kube-apiserver. */

@@ -1,19 +1,19 @@
 // Validates legacy Secret-based ServiceAccount tokens and tracks their use. A label on the Secret
 // records the date of last use, so that unused tokens can be found. A second label invalidates the
 // token.
-import { dayMs } from '../../../../runtime/time/time-units.js';
+import { dayMs } from '../../../../runtime/time/time-units.ts';
 import {
   isJsonObject,
   stringOrEmpty,
   type KubeObject,
   type Json,
   type JsonObject,
-} from '../../../apimachinery/kube-object.js';
-import type { StoredEntry } from '../../../storage/cache/entry.js';
-import type { Clock } from '../../../../runtime/time/clock.js';
-import type { TokenNotes } from '../bearer-token.js';
-import { getBoundObjectState, type FindObject } from '../bound-object-lookup.js';
-import { usernameFromClaims, type ServiceAccountClaims, type BoundObjectRef } from './claims.js';
+} from '../../../apimachinery/kube-object.ts';
+import type { StoredEntry } from '../../../storage/cache/entry.ts';
+import type { Clock } from '../../../../runtime/time/clock.ts';
+import type { TokenNotes } from '../bearer-token.ts';
+import { getBoundObjectState, type FindObject } from '../bound-object-lookup.ts';
+import { usernameFromClaims, type ServiceAccountClaims, type BoundObjectRef } from './claims.ts';
 
 const lastUsedLabel = 'kubernetes.io/legacy-token-last-used';
 const invalidSinceLabel = 'kubernetes.io/legacy-token-invalid-since';

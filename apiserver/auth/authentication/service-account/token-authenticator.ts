@@ -1,31 +1,31 @@
 // Issues and authenticates ServiceAccount tokens. A token is valid only while its ServiceAccount
 // and its bound object exist with the same UIDs.
-import { isJsonObject } from '../../../apimachinery/kube-object.js';
-import { parseTrustedJson } from '../../../apimachinery/json/json.js';
-import { authenticatedGroup, type UserInfo } from '../../../apimachinery/user-info.js';
-import { yieldIfOverBudget } from '../../../../runtime/scheduler/yield.js';
-import type { Clock } from '../../../../runtime/time/clock.js';
-import { TtlCache } from '../../../../runtime/collections/ttl-cache.js';
-import { getBoundObjectState, type FindObject } from '../bound-object-lookup.js';
-import { goList } from '../../authorization/rbac/escalation-check.js';
-import type { AudienceAwareAuthenticator, TokenNotes, TokenAuthResult } from '../bearer-token.js';
-import { serviceAccountGroups } from '../implied-groups.js';
+import { isJsonObject } from '../../../apimachinery/kube-object.ts';
+import { parseTrustedJson } from '../../../apimachinery/json/json.ts';
+import { authenticatedGroup, type UserInfo } from '../../../apimachinery/user-info.ts';
+import { yieldIfOverBudget } from '../../../../runtime/scheduler/yield.ts';
+import type { Clock } from '../../../../runtime/time/clock.ts';
+import { TtlCache } from '../../../../runtime/collections/ttl-cache.ts';
+import { getBoundObjectState, type FindObject } from '../bound-object-lookup.ts';
+import { goList } from '../../authorization/rbac/escalation-check.ts';
+import type { AudienceAwareAuthenticator, TokenNotes, TokenAuthResult } from '../bearer-token.ts';
+import { serviceAccountGroups } from '../implied-groups.ts';
 import {
   usernameFromClaims,
   claimsJson,
   readClaims,
   type ServiceAccountClaims,
   type BoundObjectRef,
-} from './claims.js';
-import type { ServiceAccountKeySet } from './keys.js';
+} from './claims.ts';
+import type { ServiceAccountKeySet } from './keys.ts';
 import {
   legacyClaimsJson,
   legacyIssuer,
   readLegacyClaims,
   LegacyTokenValidator,
   type LabelSecret,
-} from './legacy-tokens.js';
-import { sign, verify } from './jwt.js';
+} from './legacy-tokens.ts';
+import { sign, verify } from './jwt.ts';
 
 export interface ServiceAccountTokenOptions {
   /** New tokens use the first issuer, and all issuers are accepted. */

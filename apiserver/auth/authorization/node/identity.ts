@@ -1,5 +1,5 @@
 // Identifies kubelets, which authenticate as `system:node:NAME` in the group system:nodes.
-import type { UserInfo } from '../../../apimachinery/user-info.js';
+import type { UserInfo } from '../../../apimachinery/user-info.ts';
 
 const prefix = 'system:node:';
 export const nodesGroup = 'system:nodes';

@@ -1,9 +1,9 @@
 // The Node authorizer (--authorization-mode=Node,RBAC). A kubelet may access its own Node, Pods and
 // Lease, the objects that its Pods reference, and the resources that every node needs. The
 // NodeRestriction admission plugin checks the content of its writes.
-import { emptyResolvedRules } from '../always-allow-deny.js';
-import { type AuthorizerInformerDeps, watchResource } from '../rbac/rbac-authorizer.js';
-import { ruleAllows } from '../rbac/policy-rule.js';
+import { emptyResolvedRules } from '../always-allow-deny.ts';
+import { type AuthorizerInformerDeps, watchResource } from '../rbac/rbac-authorizer.ts';
+import { ruleAllows } from '../rbac/policy-rule.ts';
 import {
   type Attributes,
   type Authorizer,
@@ -13,14 +13,14 @@ import {
   type RuleResolver,
   allowed,
   noOpinion,
-} from '../authorizer.js';
-import { quote, qualifiedName } from '../../../apimachinery/api-error.js';
-import { ownValue } from '../../../apimachinery/json/json.js';
-import type { UserInfo } from '../../../apimachinery/user-info.js';
-import { nodeNameOfUser } from './identity.js';
-import { NodeGraph, readPodMembers } from './node-graph.js';
-import { limitPodCertificateRequests, nodeRulesByResource, type NodeRequest } from './rules.js';
-import type { InformerEvent } from '../../../storage/informer.js';
+} from '../authorizer.ts';
+import { quote, qualifiedName } from '../../../apimachinery/api-error.ts';
+import { ownValue } from '../../../apimachinery/json/json.ts';
+import type { UserInfo } from '../../../apimachinery/user-info.ts';
+import { nodeNameOfUser } from './identity.ts';
+import { NodeGraph, readPodMembers } from './node-graph.ts';
+import { limitPodCertificateRequests, nodeRulesByResource, type NodeRequest } from './rules.ts';
+import type { InformerEvent } from '../../../storage/informer.ts';
 
 export class NodeAuthorizer implements Authorizer, RuleResolver {
   readonly #graph = new NodeGraph();

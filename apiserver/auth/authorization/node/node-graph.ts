@@ -5,13 +5,13 @@
 //   PVC ← PersistentVolume ← Secret
 //
 // An update costs time proportional to the object's references. A query reads a few maps.
-import { mirrorAnnotation } from '../../../kinds/core/pod/annotations.js';
-import { podReferenceMembers, visitPodReferences } from '../../../kinds/core/pod/references.js';
-import { getObject, getString } from '../../../apimachinery/field-accessors.js';
-import { createMemberReader } from '../../../apimachinery/json/member-reader.js';
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import { RefCountedEdges } from './ref-counted-edges.js';
-import { secretsOfVolume } from './volume-secrets.js';
+import { mirrorAnnotation } from '../../../kinds/core/pod/annotations.ts';
+import { podReferenceMembers, visitPodReferences } from '../../../kinds/core/pod/references.ts';
+import { getObject, getString } from '../../../apimachinery/field-accessors.ts';
+import { createMemberReader } from '../../../apimachinery/json/member-reader.ts';
+import type { KubeObject } from '../../../apimachinery/kube-object.ts';
+import { RefCountedEdges } from './ref-counted-edges.ts';
+import { secretsOfVolume } from './volume-secrets.ts';
 
 interface PodOnNode {
   readonly node: string;

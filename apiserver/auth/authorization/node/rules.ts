@@ -1,9 +1,9 @@
 // The Node authorizer's rules for node-related resources. The first rule that matches the verb and
 // subresource decides, based on its conditions. If no rule matches, the request is not allowed.
 // Resources that are not listed here fall under the static rules for all nodes.
-import type { ResourceAttributes } from '../authorizer.js';
-import { requiresFieldValue } from '../request-selectors.js';
-import type { NodeGraph } from './node-graph.js';
+import type { ResourceAttributes } from '../authorizer.ts';
+import { requiresFieldValue } from '../request-selectors.ts';
+import type { NodeGraph } from './node-graph.ts';
 
 /** A resource request from the kubelet of `node`. */
 export interface NodeRequest extends ResourceAttributes {

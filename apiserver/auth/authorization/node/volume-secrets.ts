@@ -1,7 +1,7 @@
 // Lists the Secrets that a kubelet needs to mount a PersistentVolume. Secrets that only controllers
 // need are excluded.
-import { getObject, getString } from '../../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import { getObject, getString } from '../../../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../apimachinery/kube-object.ts';
 
 /** Secret references, as `spec.<source>.<reference>`. */
 const references: readonly (readonly [string, string])[] = [

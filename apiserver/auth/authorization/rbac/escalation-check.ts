@@ -1,9 +1,9 @@
 // Privilege escalation prevention for RBAC. Computes the permissions in a set of rules that the
 // user does not already hold, formatted for the error that rejects a role or binding.
-import type { Incremental } from '../../../apimachinery/incremental.js';
-import type { UserInfo } from '../../../apimachinery/user-info.js';
-import type { PolicyRule } from '../authorizer.js';
-import { ruleAllows, ruleCovers } from './policy-rule.js';
+import type { Incremental } from '../../../apimachinery/incremental.ts';
+import type { UserInfo } from '../../../apimachinery/user-info.ts';
+import type { PolicyRule } from '../authorizer.ts';
+import { ruleAllows, ruleCovers } from './policy-rule.ts';
 
 /** A single verb on a single resource or non-resource URL. */
 interface Permission {

@@ -1,7 +1,7 @@
 // Parses the rules of a Role or ClusterRole and matches them against requests.
-import { isString } from '../../../../runtime/options/fields.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
-import type { Attributes, PolicyRule } from '../authorizer.js';
+import { isString } from '../../../../runtime/options/fields.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { Attributes, PolicyRule } from '../authorizer.ts';
 
 interface MergedRule {
   readonly rule: PolicyRule;

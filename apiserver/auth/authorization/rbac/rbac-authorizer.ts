@@ -1,11 +1,11 @@
 // The RBAC authorizer. It keeps an index of roles and bindings up to date with informers, so that a
 // decision does not read the store.
-import { formatAggregate } from '../../../apimachinery/api-error.js';
-import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
-import { mastersGroup, type UserInfo } from '../../../apimachinery/user-info.js';
-import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.js';
-import { startInformer, type InformerEvent } from '../../../storage/informer.js';
-import { chargeIteration, runNowOrIncrementally } from '../../../../runtime/scheduler/yield.js';
+import { formatAggregate } from '../../../apimachinery/api-error.ts';
+import type { ResourceRegistry } from '../../../kinds/resource-registry.ts';
+import { mastersGroup, type UserInfo } from '../../../apimachinery/user-info.ts';
+import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.ts';
+import { startInformer, type InformerEvent } from '../../../storage/informer.ts';
+import { chargeIteration, runNowOrIncrementally } from '../../../../runtime/scheduler/yield.ts';
 import type {
   Attributes,
   Authorizer,
@@ -13,12 +13,12 @@ import type {
   ResolvedRules,
   PolicyRule,
   RuleResolver,
-} from '../authorizer.js';
-import { ruleAllows } from './policy-rule.js';
-import { estimateRulesSize } from './role-rule-cache.js';
-import type { RoleRef } from './binding-index.js';
-import { formatSubject, RbacIndex, type MatchedGrant } from './rbac-index.js';
-import type { Incremental } from '../../../../runtime/scheduler/incremental.js';
+} from '../authorizer.ts';
+import { ruleAllows } from './policy-rule.ts';
+import { estimateRulesSize } from './role-rule-cache.ts';
+import type { RoleRef } from './binding-index.ts';
+import { formatSubject, RbacIndex, type MatchedGrant } from './rbac-index.ts';
+import type { Incremental } from '../../../../runtime/scheduler/incremental.ts';
 
 export const rbacGroup = 'rbac.authorization.k8s.io';
 

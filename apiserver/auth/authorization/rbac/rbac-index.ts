@@ -4,12 +4,12 @@ import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
-import { authenticatedGroup, type UserInfo } from '../../../apimachinery/user-info.js';
-import { namespaceOf } from '../../../storage/cache/entry.js';
-import type { PolicyRule } from '../authorizer.js';
-import { BindingIndex, roleKey, type Grant, type RoleRef } from './binding-index.js';
-import { RoleRuleCache, type StoredRole } from './role-rule-cache.js';
+} from '../../../apimachinery/kube-object.ts';
+import { authenticatedGroup, type UserInfo } from '../../../apimachinery/user-info.ts';
+import { namespaceOf } from '../../../storage/cache/entry.ts';
+import type { PolicyRule } from '../authorizer.ts';
+import { BindingIndex, roleKey, type Grant, type RoleRef } from './binding-index.ts';
+import { RoleRuleCache, type StoredRole } from './role-rule-cache.ts';
 
 /** A grant, with the user or group name that it matched. */
 export interface MatchedGrant {

@@ -1,14 +1,14 @@
 // A size-limited cache of parsed role rules, filled on first use. Parsed rules take ten times the
 // memory of their JSON, and a user who can write roles could create gigabytes of them. Evicted
 // roles are parsed again when needed.
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apimachinery/kube-object.ts';
 import {
   largeObjectBytes,
   yieldIfOverBudget,
   yieldToEventLoop,
-} from '../../../../runtime/scheduler/yield.js';
-import type { PolicyRule } from '../authorizer.js';
-import { readRules } from './policy-rule.js';
+} from '../../../../runtime/scheduler/yield.ts';
+import type { PolicyRule } from '../authorizer.ts';
+import { readRules } from './policy-rule.ts';
 
 /** The cache capacity, counted in strings. A single role can have up to 400,000. */
 const defaultMaxSize = 2_000_000;

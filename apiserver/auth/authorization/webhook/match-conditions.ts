@@ -1,15 +1,15 @@
 // The matchConditions of an authorization webhook: CEL expressions over `request` that select which
 // requests are sent to it.
-import { errorMessage } from '../../../../runtime/text/error-message.js';
-import { formatAggregate } from '../../../apimachinery/api-error.js';
-import { compileAs } from '../../../cel/admission-variables.js';
-import { types } from '../../../cel/checker/types.js';
-import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
-import { schemaToCelType } from '../../../cel/schema/schema-type.js';
-import { getObject } from '../../../apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.js';
+import { errorMessage } from '../../../../runtime/text/error-message.ts';
+import { formatAggregate } from '../../../apimachinery/api-error.ts';
+import { compileAs } from '../../../cel/admission-variables.ts';
+import { types } from '../../../cel/checker/types.ts';
+import { jsonToCel } from '../../../cel/schema/json-to-cel.ts';
+import { schemaToCelType } from '../../../cel/schema/schema-type.ts';
+import { getObject } from '../../../apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.ts';
 
 const stringSchema: SchemaNode = { type: 'string' };
 const stringListSchema: SchemaNode = { type: 'array', items: stringSchema };

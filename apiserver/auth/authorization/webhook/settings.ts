@@ -1,6 +1,6 @@
 // The settings of an authorization webhook, from flags or an AuthorizationConfiguration.
-import type { WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { AuthExpression } from '../../cel-expression.js';
+import type { WebhookEndpoint } from '../../../webhook-client/webhook-client.ts';
+import type { AuthExpression } from '../../cel-expression.ts';
 
 export interface WebhookSettings {
   /** The name that labels the webhook's metrics. */

@@ -1,8 +1,8 @@
 // Builds the SubjectAccessReview spec that is sent to an authorization webhook.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { FieldRequirement } from '../../../apimachinery/selectors/field-selector.js';
-import type { LabelRequirement } from '../../../apimachinery/selectors/label-selector-parser.js';
-import type { Attributes } from '../authorizer.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { FieldRequirement } from '../../../apimachinery/selectors/field-selector.ts';
+import type { LabelRequirement } from '../../../apimachinery/selectors/label-selector-parser.ts';
+import type { Attributes } from '../authorizer.ts';
 
 /** Drops empty strings, like Go's `omitempty`. */
 const omitEmpty = (fields: Readonly<Record<string, string>>): JsonObject =>

@@ -1,23 +1,23 @@
 // The Webhook authorizer. It sends a SubjectAccessReview to a remote service, which allows the
 // request, denies it or has no opinion.
-import { errorMessage } from '../../../../runtime/text/error-message.js';
-import type { Clock } from '../../../../runtime/time/clock.js';
-import { getBool, getString } from '../../../apimachinery/field-accessors.js';
-import { checkTypes, type Shape } from '../../../apimachinery/config-file.js';
-import { stringifyJson } from '../../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { fairnessKey } from '../../../apimachinery/user-info.js';
-import { TtlCache } from '../../../../runtime/collections/ttl-cache.js';
-import { checkResponseKind } from '../../../webhook-client/response-kind.js';
-import { isQueueFull } from '../../../webhook-client/queue-full.js';
-import { callWithRetry } from '../../../webhook-client/retry.js';
-import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { Attributes, Decision, ResolvedRules } from '../authorizer.js';
-import { emptyResolvedRules, type Mode } from '../always-allow-deny.js';
-import { evaluateMatchConditions } from './match-conditions.js';
-import { toSubjectAccessReviewSpec } from './subject-access-review.js';
-import type { WebhookSettings } from './settings.js';
-import type { WebhookMetrics } from './webhook-metrics.js';
+import { errorMessage } from '../../../../runtime/text/error-message.ts';
+import type { Clock } from '../../../../runtime/time/clock.ts';
+import { getBool, getString } from '../../../apimachinery/field-accessors.ts';
+import { checkTypes, type Shape } from '../../../apimachinery/config-file.ts';
+import { stringifyJson } from '../../../apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../../apimachinery/kube-object.ts';
+import { fairnessKey } from '../../../apimachinery/user-info.ts';
+import { TtlCache } from '../../../../runtime/collections/ttl-cache.ts';
+import { checkResponseKind } from '../../../webhook-client/response-kind.ts';
+import { isQueueFull } from '../../../webhook-client/queue-full.ts';
+import { callWithRetry } from '../../../webhook-client/retry.ts';
+import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.ts';
+import type { Attributes, Decision, ResolvedRules } from '../authorizer.ts';
+import { emptyResolvedRules, type Mode } from '../always-allow-deny.ts';
+import { evaluateMatchConditions } from './match-conditions.ts';
+import { toSubjectAccessReviewSpec } from './subject-access-review.ts';
+import type { WebhookSettings } from './settings.ts';
+import type { WebhookMetrics } from './webhook-metrics.ts';
 
 export interface WebhookAuthorizerDeps {
   readonly client: WebhookClient;

@@ -1,6 +1,6 @@
 // Metrics for authorization webhooks, with kube-apiserver's names.
 import { Counter, Histogram, Registry } from 'prom-client';
-import type { CallResult } from '../../../webhook-client/retry.js';
+import type { CallResult } from '../../../webhook-client/retry.ts';
 
 const callLabels = ['name', 'result'];
 const conditionLabels = ['type', 'name'];

@@ -6,8 +6,8 @@ import {
   eachItem,
   mustBeNonEmpty,
   unique,
-} from '../../validation/validators.js';
-import { maxItems, qualifiedName } from '../../validation/value-validators.js';
+} from '../../validation/validators.ts';
+import { maxItems, qualifiedName } from '../../validation/value-validators.ts';
 
 /** Requires a non-blank string, such as a CEL expression. */
 export const nonBlankExpression =

@@ -6,9 +6,9 @@ import {
   eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
-} from '../../validation/validators.js';
-import { getStrings } from '../../../apimachinery/field-accessors.js';
-import { oneOf, wildcardAlone } from '../../validation/value-validators.js';
+} from '../../validation/validators.ts';
+import { getStrings } from '../../../apimachinery/field-accessors.ts';
+import { oneOf, wildcardAlone } from '../../validation/value-validators.ts';
 
 const checkResources: ObjectValidator = (rule, ctx) => {
   const resources = getStrings(rule, 'resources');

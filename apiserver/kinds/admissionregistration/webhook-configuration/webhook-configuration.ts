@@ -1,7 +1,7 @@
 // Strategies for MutatingWebhookConfiguration and ValidatingWebhookConfiguration.
-import { countCell, integerColumn, withNameAndAge } from '../../columns/cells.js';
-import type { Kind } from '../../kind.js';
-import { defaults, itemDefaults } from '../../validation/defaults.js';
+import { countCell, integerColumn, withNameAndAge } from '../../columns/cells.ts';
+import type { Kind } from '../../kind.ts';
+import { defaults, itemDefaults } from '../../validation/defaults.ts';
 import {
   createValidator,
   allOf,
@@ -16,7 +16,7 @@ import {
   evenIfUnset,
   unique,
   type FieldValidator,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   between,
   dns1035Label,
@@ -26,16 +26,16 @@ import {
   subdomain,
   stringWhere,
   stringFormat,
-} from '../../validation/value-validators.js';
-import { webhookExpressionErrors } from '../cel-validation.js';
-import { matchConditions } from './match-conditions.js';
-import { matchRule } from './match-rules.js';
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { isParsableUrl } from '../../../apimachinery/webhook-url.js';
-import { isSet } from '../../../apimachinery/field-accessors.js';
-import { maxFieldErrors } from '../../../apimachinery/validation/field-error.js';
-import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.js';
-import { previouslyInvalid, untouched } from '../../validation/ratcheting.js';
+} from '../../validation/value-validators.ts';
+import { webhookExpressionErrors } from '../cel-validation.ts';
+import { matchConditions } from './match-conditions.ts';
+import { matchRule } from './match-rules.ts';
+import { stringOrEmpty } from '../../../apimachinery/kube-object.ts';
+import { isParsableUrl } from '../../../apimachinery/webhook-url.ts';
+import { isSet } from '../../../apimachinery/field-accessors.ts';
+import { maxFieldErrors } from '../../../apimachinery/validation/field-error.ts';
+import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.ts';
+import { previouslyInvalid, untouched } from '../../validation/ratcheting.ts';
 
 // Validates a webhook's `clientConfig`, which has either an HTTPS URL or a Service reference.
 

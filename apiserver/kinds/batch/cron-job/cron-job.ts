@@ -1,5 +1,5 @@
 // Strategy for CronJob. Validates the schedule, the time zone and the Job template.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   formatBool,
   column,
@@ -10,31 +10,31 @@ import {
   scalarAt,
   stringCell,
   withNameAndAge,
-} from '../../columns/cells.js';
-import { ageOf } from '../../columns/duration.js';
-import type { Cell } from '../../resource.js';
-import { jobSpec } from '../job/job-spec.js';
-import { jobTemplateDefaults } from '../job/job.js';
-import type { Kind } from '../../kind.js';
-import { podTemplateWarnings } from '../../core/pod/warnings.js';
-import { defaultObject, defaults, whenEmpty, type Defaulter } from '../../validation/defaults.js';
+} from '../../columns/cells.ts';
+import { ageOf } from '../../columns/duration.ts';
+import type { Cell } from '../../resource.ts';
+import { jobSpec } from '../job/job-spec.ts';
+import { jobTemplateDefaults } from '../job/job.ts';
+import type { Kind } from '../../kind.ts';
+import { podTemplateWarnings } from '../../core/pod/warnings.ts';
+import { defaultObject, defaults, whenEmpty, type Defaulter } from '../../validation/defaults.ts';
 import {
   createValidator,
   objectValidator,
   ifSet,
   ifNonEmpty,
   evenIfUnset,
-} from '../../validation/validators.js';
-import { getBool, getOptionalBool } from '../../../apimachinery/field-accessors.js';
-import { withStatus } from '../../validation/status.js';
+} from '../../validation/validators.ts';
+import { getBool, getOptionalBool } from '../../../apimachinery/field-accessors.ts';
+import { withStatus } from '../../validation/status.ts';
 import {
   stringFormat,
   notNegative,
   alwaysInvalid,
   stringWhere,
-} from '../../validation/value-validators.js';
-import { isTimeZone, validateSchedule } from './schedule.js';
-import { previouslyInvalid, untouched } from '../../validation/ratcheting.js';
+} from '../../validation/value-validators.ts';
+import { isTimeZone, validateSchedule } from './schedule.ts';
+import { previouslyInvalid, untouched } from '../../validation/ratcheting.ts';
 
 /** The controller appends `-` and ten digits to form the name of each Job. */
 const maxNameLength = 52;

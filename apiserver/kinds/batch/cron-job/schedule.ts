@@ -1,7 +1,7 @@
 // Parses cron schedules such as `*/15 8-18 * * mon-fri`. Error messages match robfig/cron, which
 // Kubernetes uses. Each field is a comma-separated list of items of the form `first[-last][/step]`.
-import { quote } from '../../../apimachinery/api-error.js';
-import { parseGoDuration, goDurationError } from '../../../apimachinery/duration.js';
+import { quote } from '../../../apimachinery/api-error.ts';
+import { parseGoDuration, goDurationError } from '../../../apimachinery/duration.ts';
 
 interface CronField {
   readonly min: number;

@@ -1,5 +1,5 @@
 // Validates a Job's `podFailurePolicy` (KEP-3329) and `successPolicy` (KEP-3998).
-import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   type FieldValidator,
   objectValidator,
@@ -9,7 +9,7 @@ import {
   type ObjectValidator,
   unique,
   stopAtFirstError,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -18,9 +18,9 @@ import {
   getOptionalInt,
   getOptionalString,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { maxItems, notNegative, oneOf, qualifiedName } from '../../validation/value-validators.js';
-import { countIndexes, parseIndexIntervals } from './indexes.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { maxItems, notNegative, oneOf, qualifiedName } from '../../validation/value-validators.ts';
+import { countIndexes, parseIndexIntervals } from './indexes.ts';
 
 /** The parts of the Job that its policies refer to. */
 interface JobScope {

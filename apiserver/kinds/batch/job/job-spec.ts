@@ -1,20 +1,20 @@
 // Validates a JobSpec, in a Job or in the template of a CronJob.
-import { podTemplateSpec } from '../../core/pod/template.js';
-import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.js';
+import { podTemplateSpec } from '../../core/pod/template.ts';
+import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.ts';
 import {
   getInt,
   isSet,
   getOptionalInt,
   getString,
   getOptionalString,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   maxBytes,
   domainPath,
   notNegative,
   alwaysInvalid,
-} from '../../validation/value-validators.js';
-import { checkJobPolicies } from './job-policies.js';
+} from '../../validation/value-validators.ts';
+import { checkJobPolicies } from './job-policies.ts';
 /** Indexed Jobs are limited in size, because their lists of indexes are stored in the object. */
 const maxIndexedCount = 100_000;
 const highCompletions = 100_000;

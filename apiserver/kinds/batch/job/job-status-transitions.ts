@@ -1,7 +1,7 @@
 // Validates transitions between the old and new status of a Job. Terminal conditions, counters and
 // timestamps cannot be reverted.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import type { ObjectValidator } from '../../validation/validators.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import type { ObjectValidator } from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -11,7 +11,7 @@ import {
   getOptionalInt,
   semanticDeepEqual,
   getString,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 
 export const getJobStatus = (job: JsonObject): JsonObject => getObject(job, 'status') ?? {};
 

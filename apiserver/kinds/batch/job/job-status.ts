@@ -3,9 +3,9 @@
 //
 // Most rules run only if one of their inputs changed. A status that predates a rule, or that a spec
 // change made invalid, therefore does not block unrelated updates.
-import type { FieldError } from '../../../apimachinery/validation/field-error.js';
-import type { Json, JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { createUpdateValidator, type ObjectValidator } from '../../validation/validators.js';
+import type { FieldError } from '../../../apimachinery/validation/field-error.ts';
+import type { Json, JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import { createUpdateValidator, type ObjectValidator } from '../../validation/validators.ts';
 import {
   getObject,
   getBool,
@@ -14,17 +14,17 @@ import {
   getOptionalInt,
   semanticDeepEqual,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
-import { statusCountersValidator } from '../../validation/status.js';
-import { firstCommonIndex, parseIndexIntervals } from './indexes.js';
+} from '../../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
+import { statusCountersValidator } from '../../validation/status.ts';
+import { firstCommonIndex, parseIndexIntervals } from './indexes.ts';
 import {
   checkJobStatusTransition,
   hasJobCondition,
   getJobStatus,
   type JobConditionType,
-} from './job-status-transitions.js';
-import type { Release } from '../../../releases/release.js';
+} from './job-status-transitions.ts';
+import type { Release } from '../../../releases/release.ts';
 
 const isFinished = (status: JsonObject): boolean =>
   hasJobCondition(status, 'Complete') || hasJobCondition(status, 'Failed');

@@ -1,11 +1,11 @@
 // Strategy for Job. The selector is generated from the Job's UID, so that two Jobs never select the
 // same Pods.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { validateDns1123Label } from '../../../apimachinery/validation/names.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import { validateDns1123Label } from '../../../apimachinery/validation/names.ts';
 import {
   labelSelectorFrom,
   validateLabelSelector,
-} from '../../../apimachinery/selectors/label-selector.js';
+} from '../../../apimachinery/selectors/label-selector.ts';
 import {
   column,
   workloadWideColumns,
@@ -13,21 +13,21 @@ import {
   withNameAndAge,
   findCondition,
   scalarAt,
-} from '../../columns/cells.js';
-import type { Kind } from '../../kind.js';
+} from '../../columns/cells.ts';
+import type { Kind } from '../../kind.ts';
 import {
   defaultLabelsFromTemplate,
   templateDefaults,
   hasLabelsFromTemplate,
-} from '../../core/pod/defaults.js';
-import { workloadWarnings } from '../../core/pod/warnings.js';
+} from '../../core/pod/defaults.ts';
+import { workloadWarnings } from '../../core/pod/warnings.ts';
 import {
   defaultObject,
   defaults,
   itemDefaults,
   defaultIf,
   whenEmpty,
-} from '../../validation/defaults.js';
+} from '../../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -36,7 +36,7 @@ import {
   evenIfUnset,
   type ObjectValidator,
   immutableFields,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -49,16 +49,16 @@ import {
   getStringMap,
   withFieldsFrom,
   decodedEqual,
-} from '../../../apimachinery/field-accessors.js';
-import { clearStatus, keepStatus } from '../../validation/status.js';
-import { checkSelectorMatchesTemplate } from '../../validation/template-selector.js';
-import { labelSelector } from '../../validation/value-validators.js';
-import { jobSpec } from './job-spec.js';
-import { hasJobCondition, getJobStatus } from './job-status-transitions.js';
-import { validateJobStatusUpdate } from './job-status.js';
-import { ageOf, humanDuration } from '../../columns/duration.js';
-import type { Cell } from '../../resource.js';
-import type { Release } from '../../../releases/release.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { clearStatus, keepStatus } from '../../validation/status.ts';
+import { checkSelectorMatchesTemplate } from '../../validation/template-selector.ts';
+import { labelSelector } from '../../validation/value-validators.ts';
+import { jobSpec } from './job-spec.ts';
+import { hasJobCondition, getJobStatus } from './job-status-transitions.ts';
+import { validateJobStatusUpdate } from './job-status.ts';
+import { ageOf, humanDuration } from '../../columns/duration.ts';
+import type { Cell } from '../../resource.ts';
+import type { Release } from '../../../releases/release.ts';
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';

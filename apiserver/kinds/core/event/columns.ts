@@ -1,11 +1,11 @@
 // Table columns and selectable fields for Events. They accept both the core/v1 field names
 // (`involvedObject`, `message`) and the events.k8s.io/v1 names (`regarding`, `note`).
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { column, objectAt, scalarAt, wideColumn } from '../../columns/cells.js';
-import { ageOf } from '../../columns/duration.js';
-import type { Kind } from '../../kind.js';
-import type { Cell, Column } from '../../resource.js';
-import { isSet, getInt } from '../../../apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { column, objectAt, scalarAt, wideColumn } from '../../columns/cells.ts';
+import { ageOf } from '../../columns/duration.ts';
+import type { Kind } from '../../kind.ts';
+import type { Cell, Column } from '../../resource.ts';
+import { isSet, getInt } from '../../../apimachinery/field-accessors.ts';
 
 function firstSeen(event: JsonObject): Cell {
   const first = scalarAt(event, 'firstTimestamp') || scalarAt(event, 'deprecatedFirstTimestamp');

@@ -1,6 +1,6 @@
 // Converts Events between core/v1 (the storage version) and events.k8s.io/v1, which differ only in
 // field names.
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apimachinery/kube-object.ts';
 
 /** Pairs of a core/v1 field name and its events.k8s.io/v1 equivalent. */
 const fieldNames: readonly (readonly [string, string])[] = [

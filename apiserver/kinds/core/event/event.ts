@@ -1,8 +1,8 @@
 // Strategies for Event in core/v1 and events.k8s.io/v1. Legacy events are barely validated. New
 // ones must specify the reporting controller, action, reason and time.
-import { equalJson } from '../../../apimachinery/json/json.js';
-import { stringOrEmpty, type KubeObject } from '../../../apimachinery/kube-object.js';
-import type { Kind } from '../../kind.js';
+import { equalJson } from '../../../apimachinery/json/json.ts';
+import { stringOrEmpty, type KubeObject } from '../../../apimachinery/kube-object.ts';
+import type { Kind } from '../../kind.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -17,11 +17,11 @@ import {
   reportAs,
   skipsAbsent,
   immutableFields,
-} from '../../validation/validators.js';
-import { isSet, getString } from '../../../apimachinery/field-accessors.js';
-import { qualifiedName } from '../../validation/value-validators.js';
-import { eventColumns, eventComponent, eventSelectableFields } from './columns.js';
-import { eventFromStored, eventToStored } from './conversion.js';
+} from '../../validation/validators.ts';
+import { isSet, getString } from '../../../apimachinery/field-accessors.ts';
+import { qualifiedName } from '../../validation/value-validators.ts';
+import { eventColumns, eventComponent, eventSelectableFields } from './columns.ts';
+import { eventFromStored, eventToStored } from './conversion.ts';
 
 const maxCharacters = (max: number): FieldValidator =>
   skipsAbsent((value, ctx) => {

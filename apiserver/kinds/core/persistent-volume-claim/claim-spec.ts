@@ -13,8 +13,8 @@ import {
   reportWithoutIndex,
   ifSet,
   fromRelease,
-} from '../../validation/validators.js';
-import { getObject, getString } from '../../../apimachinery/field-accessors.js';
+} from '../../validation/validators.ts';
+import { getObject, getString } from '../../../apimachinery/field-accessors.ts';
 import {
   annotations,
   dnsLabel,
@@ -23,8 +23,8 @@ import {
   positiveQuantity,
   subdomain,
   oneOf,
-} from '../../validation/value-validators.js';
-import { wasSentEmpty } from '../../../schema/empty-collections.js';
+} from '../../validation/value-validators.ts';
+import { wasSentEmpty } from '../../../schema/empty-collections.ts';
 
 export const positiveStorageQuantity = positiveQuantity('must be greater than zero');
 

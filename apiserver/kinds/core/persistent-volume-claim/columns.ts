@@ -1,7 +1,7 @@
 // Table cells shared by PersistentVolumes and PVCs.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { objectAt, scalarAt, scalarOr } from '../../columns/cells.js';
-import { isSet } from '../../../apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { objectAt, scalarAt, scalarOr } from '../../columns/cells.ts';
+import { isSet } from '../../../apimachinery/field-accessors.ts';
 
 const modeNames: readonly (readonly [mode: string, short: string])[] = [
   ['ReadWriteOnce', 'RWO'],

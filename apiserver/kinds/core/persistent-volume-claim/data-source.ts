@@ -1,6 +1,6 @@
 // Reconciles a PVC's legacy `dataSource` field with its replacement, `dataSourceRef`.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { getObject, isSet, getString } from '../../../apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { getObject, isSet, getString } from '../../../apimachinery/field-accessors.ts';
 
 /**
  * Applies only to PVCs. Templates stay as written, and the PVCs created from them are normalized.

@@ -5,8 +5,8 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
-import { compareQuantities, zeroQuantity, quantityValue } from '../../../apimachinery/quantity.js';
+} from '../../../apimachinery/kube-object.ts';
+import { compareQuantities, zeroQuantity, quantityValue } from '../../../apimachinery/quantity.ts';
 import {
   column,
   scalarAt,
@@ -14,11 +14,11 @@ import {
   scalarOr,
   wideColumn,
   withNameAndAge,
-} from '../../columns/cells.js';
-import type { Kind } from '../../kind.js';
-import { formatDiff } from '../../validation/diff.js';
-import { pvcDefaults } from '../pod/volume-defaults.js';
-import { defaults } from '../../validation/defaults.js';
+} from '../../columns/cells.ts';
+import type { Kind } from '../../kind.ts';
+import { formatDiff } from '../../validation/diff.ts';
+import { pvcDefaults } from '../pod/volume-defaults.ts';
+import { defaults } from '../../validation/defaults.ts';
 import {
   createValidator,
   createUpdateValidator,
@@ -28,7 +28,7 @@ import {
   immutableFields,
   createStatusValidator,
   stopAtFirstError,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getOrCreateObject,
@@ -38,25 +38,25 @@ import {
   getStrings,
   withFieldsFrom,
   decodedEqual,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   annotationWarnings,
   deprecatedPvcAnnotations,
   fractionalPvcWarnings,
-} from '../../validation/deprecation-warnings.js';
-import { isNegative, quantityEntries, asQuantity } from '../../validation/quantities.js';
-import { clearStatus, keepStatus } from '../../validation/status.js';
-import { pvcSpec } from './claim-spec.js';
-import { normalizeDataSources } from './data-source.js';
+} from '../../validation/deprecation-warnings.ts';
+import { isNegative, quantityEntries, asQuantity } from '../../validation/quantities.ts';
+import { clearStatus, keepStatus } from '../../validation/status.ts';
+import { pvcSpec } from './claim-spec.ts';
+import { normalizeDataSources } from './data-source.ts';
 import {
   formatAccessModes,
   storageClassAnnotation,
   getStorageClassName,
   formatVolumePhase,
-} from './columns.js';
-import { isNativeResource } from '../../validation/resource-names.js';
-import { qualifiedName } from '../../validation/value-validators.js';
-import { previouslyInvalid } from '../../validation/ratcheting.js';
+} from './columns.ts';
+import { isNativeResource } from '../../validation/resource-names.ts';
+import { qualifiedName } from '../../validation/value-validators.ts';
+import { previouslyInvalid } from '../../validation/ratcheting.ts';
 
 const annotatedClass = (pvc: JsonObject): Json | undefined =>
   getObject(pvc, 'metadata', 'annotations')?.[storageClassAnnotation];

@@ -1,22 +1,22 @@
 // Validates well-known Pod annotations: mirror Pod, deletion cost, and the legacy seccomp and
 // AppArmor annotations, which must agree with the fields that replaced them.
-import { ownValue } from '../../../apimachinery/json/json.js';
+import { ownValue } from '../../../apimachinery/json/json.ts';
 import {
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/kube-object.ts';
 import {
   type FieldValidator,
   objectValidator,
   type ObjectValidator,
-} from '../../validation/validators.js';
-import { getObject, getString, getStringMap } from '../../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
-import { stringFormat, stringWhere } from '../../validation/value-validators.js';
-import { descendingPath } from './paths.js';
-import { allContainers } from './validation-context.js';
-import { containersWithPaths } from './spec.js';
+} from '../../validation/validators.ts';
+import { getObject, getString, getStringMap } from '../../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
+import { stringFormat, stringWhere } from '../../validation/value-validators.ts';
+import { descendingPath } from './paths.ts';
+import { allContainers } from './validation-context.ts';
+import { containersWithPaths } from './spec.ts';
 
 export const mirrorAnnotation = 'kubernetes.io/config.mirror';
 /** Returns true for a mirror Pod, which represents a kubelet's static Pod in the API. */

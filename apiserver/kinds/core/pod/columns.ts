@@ -1,6 +1,6 @@
 // Table columns for Pods. The Ready, Status and Restarts cells are computed in status-columns.ts.
-import { createMemberReader } from '../../../apimachinery/json/member-reader.js';
-import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
+import { createMemberReader } from '../../../apimachinery/json/member-reader.ts';
+import type { Json, JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   column,
   findCondition,
@@ -8,15 +8,15 @@ import {
   wideColumn,
   withNameAndAge,
   tableMetadata,
-} from '../../columns/cells.js';
-import type { Column } from '../../resource.js';
-import { getObjects, getString } from '../../../apimachinery/field-accessors.js';
+} from '../../columns/cells.ts';
+import type { Column } from '../../resource.ts';
+import { getObjects, getString } from '../../../apimachinery/field-accessors.ts';
 import {
   isPodTerminal,
   formatPodReady,
   formatPodRestarts,
   formatPodStatus,
-} from './status-columns.js';
+} from './status-columns.ts';
 
 const formatPodIp = (pod: JsonObject): string =>
   getString(getObjects(pod, 'status', 'podIPs')[0], 'ip') ||

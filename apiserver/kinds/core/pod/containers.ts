@@ -1,7 +1,7 @@
 // Validates containers, init containers and ephemeral containers, including the uniqueness of their
 // names and host ports.
-import { stringOrEmpty, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { dependingOn, noneOf } from '../../validation/union-validators.js';
+import { stringOrEmpty, type Json, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import { dependingOn, noneOf } from '../../validation/union-validators.ts';
 import {
   reportWithoutIndex,
   type FieldValidator,
@@ -17,7 +17,7 @@ import {
   reportAs,
   unique,
   uniqueBy,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObjects,
   getBool,
@@ -25,8 +25,8 @@ import {
   getString,
   getObject,
   isSet,
-} from '../../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
+} from '../../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
 import {
   dnsLabel,
   forbidden,
@@ -36,16 +36,16 @@ import {
   portNumber,
   stringWhere,
   protocol,
-} from '../../validation/value-validators.js';
-import { envFromSource, envVar } from './env-vars.js';
-import { lifecycle, probes } from './probes-and-hooks.js';
-import { checkMounts } from './mounts.js';
-import { containerResources } from './resources.js';
-import { isSidecar, type PodScope } from './validation-context.js';
-import { containerSecurity } from './security-context.js';
-import { isNonNil } from '../../../schema/empty-collections.js';
-import { pullPolicy } from './image.js';
-import type { Release } from '../../../releases/release.js';
+} from '../../validation/value-validators.ts';
+import { envFromSource, envVar } from './env-vars.ts';
+import { lifecycle, probes } from './probes-and-hooks.ts';
+import { checkMounts } from './mounts.ts';
+import { containerResources } from './resources.ts';
+import { isSidecar, type PodScope } from './validation-context.ts';
+import { containerSecurity } from './security-context.ts';
+import { isNonNil } from '../../../schema/empty-collections.ts';
+import { pullPolicy } from './image.ts';
+import type { Release } from '../../../releases/release.ts';
 
 const containerPort = objectValidator({
   name: ifNonEmpty(stopAtFirstError(portName, unique)),

@@ -5,7 +5,7 @@ import {
   stringOrEmpty,
   type Json,
   type JsonObject,
-} from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/kube-object.ts';
 import {
   defaultObject,
   defaults,
@@ -15,7 +15,7 @@ import {
   omitEmpty,
   defaultIf,
   whenEmpty,
-} from '../../validation/defaults.js';
+} from '../../validation/defaults.ts';
 import {
   getObject,
   getObjects,
@@ -23,12 +23,12 @@ import {
   isEmpty,
   getString,
   getStringMap,
-} from '../../../apimachinery/field-accessors.js';
-import { addMissingResources, canonicalResourceList } from '../../validation/quantities.js';
-import { fieldRefDefaults } from './downward-api.js';
-import { defaultPullPolicy } from './image.js';
-import { defaultPodLevelResources } from './pod-resources.js';
-import { volumeDefaults } from './volume-defaults.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { addMissingResources, canonicalResourceList } from '../../validation/quantities.ts';
+import { fieldRefDefaults } from './downward-api.ts';
+import { defaultPullPolicy } from './image.ts';
+import { defaultPodLevelResources } from './pod-resources.ts';
+import { volumeDefaults } from './volume-defaults.ts';
 
 const handler = {
   httpGet: defaults({ path: whenEmpty('/'), scheme: whenEmpty('HTTP') }),

@@ -1,15 +1,15 @@
 // Validates downward API references (`fieldRef` and `resourceFieldRef`) in environment variables
 // and volumes.
-import type { ErrorNotes } from '../../../apimachinery/validation/field-error.js';
-import { defaults, whenEmpty } from '../../validation/defaults.js';
+import type { ErrorNotes } from '../../../apimachinery/validation/field-error.ts';
+import { defaults, whenEmpty } from '../../validation/defaults.ts';
 import {
   type FieldValidator,
   objectValidator,
   type ObjectValidator,
-} from '../../validation/validators.js';
-import { getString } from '../../../apimachinery/field-accessors.js';
-import { canonicalQuantity } from '../../validation/quantities.js';
-import { qualifiedName } from '../../validation/value-validators.js';
+} from '../../validation/validators.ts';
+import { getString } from '../../../apimachinery/field-accessors.ts';
+import { canonicalQuantity } from '../../validation/quantities.ts';
+import { qualifiedName } from '../../validation/value-validators.ts';
 
 const envVarFields = [
   'metadata.name',

@@ -1,9 +1,9 @@
 // Computes a Pod's effective requests and limits: the aggregate of its containers, unless Pod-level
 // resources override it (KEP-2837).
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { Quantity } from '../../../apimachinery/quantity.js';
-import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.js';
-import { quantityEntries } from '../../validation/quantities.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { Quantity } from '../../../apimachinery/quantity.ts';
+import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.ts';
+import { quantityEntries } from '../../validation/quantities.ts';
 import {
   addToTotals,
   isPodLevelResource,
@@ -12,8 +12,8 @@ import {
   raiseTotals,
   aggregateContainerResources,
   type ResourceTotals,
-} from './pod-resources.js';
-import { isSidecar } from './validation-context.js';
+} from './pod-resources.ts';
+import { isSidecar } from './validation-context.ts';
 
 /** Returns the effective requests or limits from the spec alone. */
 export const effectivePodResources = (pod: JsonObject, kind: RequirementKind): ResourceTotals =>

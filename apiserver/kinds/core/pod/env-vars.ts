@@ -1,5 +1,5 @@
 // Validates a container's `env` and `envFrom` entries.
-import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   reportWithoutIndex,
   type FieldValidator,
@@ -7,19 +7,19 @@ import {
   objectValidator,
   ifNonEmpty,
   mustBeNonEmpty,
-} from '../../validation/validators.js';
-import { describeConflict } from '../../validation/union-validators.js';
-import { checkName } from '../../../apimachinery/validation/names.js';
-import { getObject, isSet, getString } from '../../../apimachinery/field-accessors.js';
+} from '../../validation/validators.ts';
+import { describeConflict } from '../../validation/union-validators.ts';
+import { checkName } from '../../../apimachinery/validation/names.ts';
+import { getObject, isSet, getString } from '../../../apimachinery/field-accessors.ts';
 import {
   configMapKey,
   dnsLabel,
   envVarName,
   subdomain,
-} from '../../validation/value-validators.js';
-import { envVarDownwardRefs } from './downward-api.js';
-import { pathWithoutBacksteps } from './paths.js';
-import type { PodScope } from './validation-context.js';
+} from '../../validation/value-validators.ts';
+import { envVarDownwardRefs } from './downward-api.ts';
+import { pathWithoutBacksteps } from './paths.ts';
+import type { PodScope } from './validation-context.ts';
 
 const keySelector = objectValidator({ name: subdomain, key: mustBeNonEmpty(configMapKey) });
 

@@ -1,6 +1,6 @@
 // Validates a Pod's hostname, subdomain, host aliases and DNS configuration.
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { validateDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.js';
+import { stringOrEmpty } from '../../../apimachinery/kube-object.ts';
+import { validateDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.ts';
 import {
   type FieldValidator,
   ifAnySet,
@@ -9,14 +9,14 @@ import {
   eachItem,
   ifNonEmpty,
   type ObjectValidator,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getBool,
   isSet,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   maxBytes,
   dnsLabel,
@@ -24,7 +24,7 @@ import {
   ip,
   listWhere,
   subdomain,
-} from '../../validation/value-validators.js';
+} from '../../validation/value-validators.ts';
 
 const checkOverride: ObjectValidator = ifAnySet(['hostnameOverride'], (spec, ctx) => {
   if (!isSet(spec, 'hostnameOverride')) return;

@@ -1,7 +1,7 @@
 // The pull policy of an image. Its default depends on the grammar of image references:
 // https://pkg.go.dev/github.com/distribution/reference.
-import { ifNonEmpty } from '../../validation/validators.js';
-import { oneOf } from '../../validation/value-validators.js';
+import { ifNonEmpty } from '../../validation/validators.ts';
+import { oneOf } from '../../validation/value-validators.ts';
 
 export const pullPolicy = ifNonEmpty(oneOf('Always', 'IfNotPresent', 'Never'));
 

@@ -1,6 +1,6 @@
 // Validates a container's `volumeMounts` and `volumeDevices`. Both must refer to volumes of the
 // Pod, and they must not share a name or path.
-import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   reportWithoutIndex,
   type FieldValidator,
@@ -10,12 +10,12 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   ifSet,
-} from '../../validation/validators.js';
-import { getObjects, getBool, getString, isSet } from '../../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
-import { descendingPath } from './paths.js';
-import type { PodScope } from './validation-context.js';
-import { oneOf } from '../../validation/value-validators.js';
+} from '../../validation/validators.ts';
+import { getObjects, getBool, getString, isSet } from '../../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
+import { descendingPath } from './paths.ts';
+import type { PodScope } from './validation-context.ts';
+import { oneOf } from '../../validation/value-validators.ts';
 
 export const checkMounts: ObjectValidator<PodScope> = ifAnySet(
   ['volumeMounts', 'volumeDevices'],

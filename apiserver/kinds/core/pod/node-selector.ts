@@ -7,16 +7,16 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   fromRelease,
-} from '../../validation/validators.js';
-import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
+} from '../../validation/validators.ts';
+import { getString, getStrings } from '../../../apimachinery/field-accessors.ts';
 import {
   forbidden,
   labelValue,
   qualifiedName,
   subdomain,
   stringWhere,
-} from '../../validation/value-validators.js';
-import { dependingOn } from '../../validation/union-validators.js';
+} from '../../validation/value-validators.ts';
+import { dependingOn } from '../../validation/union-validators.ts';
 
 const invalidOperatorMessage = 'not a valid selector operator';
 

@@ -1,5 +1,5 @@
 // Validates paths within volumes, which must be relative and must not contain `..`.
-import { stringFormat } from '../../validation/value-validators.js';
+import { stringFormat } from '../../validation/value-validators.ts';
 
 function backstepErrors(path: string): string[] {
   return path.includes('..') && path.split('/').includes('..') ? ["must not contain '..'"] : [];

@@ -1,19 +1,19 @@
 // Aggregates container resources, computes the QoS class, and defaults and validates Pod-level
 // `spec.resources` (KEP-2837).
-import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   addQuantities,
   compareQuantities,
   formatQuantity,
   type Quantity,
-} from '../../../apimachinery/quantity.js';
+} from '../../../apimachinery/quantity.ts';
 import {
   type FieldValidator,
   ifAnySet,
   objectValidator,
   stopAtFirstError,
   type ObjectValidator,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -21,14 +21,14 @@ import {
   isEmpty,
   isSet,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { quantityEntries, asQuantity } from '../../validation/quantities.js';
-import { resourceName } from '../../validation/resource-list.js';
-import { isHugePages } from '../../validation/resource-names.js';
-import { resourceRequirements, type ResourceClaimScope, checkClaims } from './resources.js';
-import { isSidecar } from './validation-context.js';
-import { defaultRelease } from '../../../releases/release.js';
-import { isNonNil } from '../../../schema/empty-collections.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { quantityEntries, asQuantity } from '../../validation/quantities.ts';
+import { resourceName } from '../../validation/resource-list.ts';
+import { isHugePages } from '../../validation/resource-names.ts';
+import { resourceRequirements, type ResourceClaimScope, checkClaims } from './resources.ts';
+import { isSidecar } from './validation-context.ts';
+import { defaultRelease } from '../../../releases/release.ts';
+import { isNonNil } from '../../../schema/empty-collections.ts';
 
 export type ResourceTotals = Map<string, Quantity>;
 const kinds = ['requests', 'limits'] as const;

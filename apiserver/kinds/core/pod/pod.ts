@@ -1,7 +1,7 @@
 // Strategy for Pod, including its initial status and the grace period of its deletion.
-import type { JsonObject, KubeObject, Json } from '../../../apimachinery/kube-object.js';
-import { scalarAt } from '../../columns/cells.js';
-import type { Kind } from '../../kind.js';
+import type { JsonObject, KubeObject, Json } from '../../../apimachinery/kube-object.ts';
+import { scalarAt } from '../../columns/cells.ts';
+import type { Kind } from '../../kind.ts';
 import {
   getObject,
   getObjects,
@@ -9,31 +9,31 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
-import { keepStatus } from '../../validation/status.js';
-import { annotationsMatchFields, mirrorAnnotation, podAnnotations } from './annotations.js';
-import { podColumns, podRowConditions, readPodColumnMembers } from './columns.js';
-import { noneOf } from '../../validation/union-validators.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { keepStatus } from '../../validation/status.ts';
+import { annotationsMatchFields, mirrorAnnotation, podAnnotations } from './annotations.ts';
+import { podColumns, podRowConditions, readPodColumnMembers } from './columns.ts';
+import { noneOf } from '../../validation/union-validators.ts';
 import {
   createValidator,
   createUpdateValidator,
   objectValidator,
   eachItem,
   evenIfUnset,
-} from '../../validation/validators.js';
-import { podDefaults } from './defaults.js';
-import { computeQosClass } from './pod-resources.js';
-import { applyAppArmorAnnotations } from './seccomp-apparmor.js';
-import { isPodTerminal } from './status-columns.js';
-import type { PodIdentity } from './validation-context.js';
-import type { StrategyContext } from '../../resource.js';
-import { podSpec } from './spec.js';
-import { checkPodStatus, preparePodStatus } from './status.js';
-import { checkAnnotationsUpdate, checkPodUpdate } from './update.js';
-import { podWarnings } from './warnings.js';
-import { ipWarnings } from '../../validation/address-warnings.js';
-import { defaultRelease, type Release } from '../../../releases/release.js';
-import { sameValue } from '../../validation/ratcheting.js';
+} from '../../validation/validators.ts';
+import { podDefaults } from './defaults.ts';
+import { computeQosClass } from './pod-resources.ts';
+import { applyAppArmorAnnotations } from './seccomp-apparmor.ts';
+import { isPodTerminal } from './status-columns.ts';
+import type { PodIdentity } from './validation-context.ts';
+import type { StrategyContext } from '../../resource.ts';
+import { podSpec } from './spec.ts';
+import { checkPodStatus, preparePodStatus } from './status.ts';
+import { checkAnnotationsUpdate, checkPodUpdate } from './update.ts';
+import { podWarnings } from './warnings.ts';
+import { ipWarnings } from '../../validation/address-warnings.ts';
+import { defaultRelease, type Release } from '../../../releases/release.ts';
+import { sameValue } from '../../validation/ratcheting.ts';
 
 const noTokenProjections = objectValidator({
   volumes: eachItem({

@@ -1,8 +1,8 @@
 // Warns about conflicting container ports. The containers of a Pod share a network namespace, so
 // only one of them can listen on each port.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { getObjects, getInt, getString } from '../../../apimachinery/field-accessors.js';
-import type { ContainerWithPath } from './validation-context.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { getObjects, getInt, getString } from '../../../apimachinery/field-accessors.ts';
+import type { ContainerWithPath } from './validation-context.ts';
 
 interface NamedPort {
   readonly port: JsonObject;

@@ -1,14 +1,14 @@
 // Implements --allow-privileged=false. As in kube-apiserver it is part of validation, so it covers
 // Pod templates and updates, and no admission setting or namespace is exempt from it.
-import { forbiddenField, type FieldError } from '../../../apimachinery/validation/field-error.js';
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import type { Kind } from '../../kind.js';
+import { forbiddenField, type FieldError } from '../../../apimachinery/validation/field-error.ts';
+import type { KubeObject } from '../../../apimachinery/kube-object.ts';
+import type { Kind } from '../../kind.ts';
 import {
   getObject,
   getObjects,
   getBool,
   getOptionalBool,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 
 export type PodSpecPath = readonly [string, ...string[]];
 

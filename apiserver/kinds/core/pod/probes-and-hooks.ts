@@ -1,6 +1,6 @@
 // Validates probes and lifecycle hooks.
-import { validateHttpHeaderName } from '../../../apimachinery/validation/names.js';
-import { exactlyOneOf } from '../../validation/union-validators.js';
+import { validateHttpHeaderName } from '../../../apimachinery/validation/names.ts';
+import { exactlyOneOf } from '../../validation/union-validators.ts';
 import {
   reportLevelsUp,
   objectValidator,
@@ -8,8 +8,8 @@ import {
   eachItem,
   mustBeNonEmpty,
   ifNonEmpty,
-} from '../../validation/validators.js';
-import { getInt, getOptionalInt } from '../../../apimachinery/field-accessors.js';
+} from '../../validation/validators.ts';
+import { getInt, getOptionalInt } from '../../../apimachinery/field-accessors.ts';
 import {
   atLeast,
   between,
@@ -19,8 +19,8 @@ import {
   portNumberOrName,
   alwaysInvalid,
   oneOf,
-} from '../../validation/value-validators.js';
-import type { PodScope } from './validation-context.js';
+} from '../../validation/value-validators.ts';
+import type { PodScope } from './validation-context.ts';
 
 const headerName = stringFormat(validateHttpHeaderName);
 

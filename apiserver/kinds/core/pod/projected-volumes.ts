@@ -1,7 +1,7 @@
 // Validates projected volumes. Their sources share one directory, so paths must be unique.
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { invalid } from '../../../apimachinery/validation/field-error.js';
-import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.js';
+import { stringOrEmpty } from '../../../apimachinery/kube-object.ts';
+import { invalid } from '../../../apimachinery/validation/field-error.ts';
+import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.ts';
 import {
   reportLevelsUp,
   type FieldValidator,
@@ -11,11 +11,11 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
-} from '../../validation/validators.js';
-import { describeConflict } from '../../validation/union-validators.js';
-import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
-import { signerName } from '../../validation/signer-name.js';
+} from '../../validation/validators.ts';
+import { describeConflict } from '../../validation/union-validators.ts';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
+import { signerName } from '../../validation/signer-name.ts';
 import {
   atLeast,
   atMost,
@@ -23,10 +23,10 @@ import {
   labelSelector,
   alwaysInvalid,
   oneOf,
-} from '../../validation/value-validators.js';
-import { lifetimeRange, userAnnotations } from '../../certificates/pod-certificate-request.js';
-import { localPath } from './paths.js';
-import { downwardFile, fileMode, keyToPath } from './volume-files.js';
+} from '../../validation/value-validators.ts';
+import { lifetimeRange, userAnnotations } from '../../certificates/pod-certificate-request.ts';
+import { localPath } from './paths.ts';
+import { downwardFile, fileMode, keyToPath } from './volume-files.ts';
 
 interface ProjectionScope {
   /** The field path of the volume, on which path conflicts are reported. */

@@ -1,12 +1,12 @@
 // Enumerates the objects that a Pod references in its namespace. A kubelet needs exactly these to
 // run the Pod.
-import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
-import type { MemberSelection } from '../../../apimachinery/json/member-reader.js';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.ts';
+import type { MemberSelection } from '../../../apimachinery/json/member-reader.ts';
 import {
   isJsonObject,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/kube-object.ts';
 
 export type PodReferenceResource =
   | 'configmaps'

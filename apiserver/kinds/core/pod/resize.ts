@@ -1,15 +1,15 @@
 // Implements the pods/resize subresource, which changes the CPU and memory of a running Pod's
 // containers (KEP-1287) or of the whole Pod (KEP-5419). Other changes in the request are ignored,
 // except that adding, removing or renaming a container is an error.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { formatDiff, type DiffIgnore } from '../../validation/diff.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import { formatDiff, type DiffIgnore } from '../../validation/diff.ts';
 import {
   createUpdateValidator,
   fromRelease,
   objectValidator,
   shortCircuit,
   type ObjectValidator,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -17,12 +17,12 @@ import {
   isSet,
   getString,
   decodedEqual,
-} from '../../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
-import { mirrorAnnotation } from './annotations.js';
-import { computeQosClass, hasPodLevelResources } from './pod-resources.js';
-import { isSidecar } from './validation-context.js';
-import { type Release, defaultRelease } from '../../../releases/release.js';
+} from '../../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
+import { mirrorAnnotation } from './annotations.ts';
+import { computeQosClass, hasPodLevelResources } from './pod-resources.ts';
+import { isSidecar } from './validation-context.ts';
+import { type Release, defaultRelease } from '../../../releases/release.ts';
 
 const lists = ['containers', 'initContainers'] as const;
 type ContainerList = (typeof lists)[number];

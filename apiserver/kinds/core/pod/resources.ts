@@ -1,19 +1,19 @@
 // Validates ResourceRequirements: requests must not exceed limits, and claims must be declared by
 // the Pod. Resource names and quantities are validated in resource-list.ts.
-import { maxFieldErrors } from '../../../apimachinery/validation/field-error.js';
-import { isJsonObject } from '../../../apimachinery/kube-object.js';
-import { compareQuantities, formatQuantity } from '../../../apimachinery/quantity.js';
+import { maxFieldErrors } from '../../../apimachinery/validation/field-error.ts';
+import { isJsonObject } from '../../../apimachinery/kube-object.ts';
+import { compareQuantities, formatQuantity } from '../../../apimachinery/quantity.ts';
 import {
   type FieldValidator,
   ifAnySet,
   objectValidator,
   type ObjectValidator,
-} from '../../validation/validators.js';
-import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.js';
-import { quantityEntries, asQuantity } from '../../validation/quantities.js';
-import { containerResourceName, resourceList } from '../../validation/resource-list.js';
-import { allowsOvercommit, isHugePages } from '../../validation/resource-names.js';
-import { dnsLabel } from '../../validation/value-validators.js';
+} from '../../validation/validators.ts';
+import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.ts';
+import { quantityEntries, asQuantity } from '../../validation/quantities.ts';
+import { containerResourceName, resourceList } from '../../validation/resource-list.ts';
+import { allowsOvercommit, isHugePages } from '../../validation/resource-names.ts';
+import { dnsLabel } from '../../validation/value-validators.ts';
 
 /** `validateName` checks each resource name. */
 export const resourceRequirements = (validateName: FieldValidator): FieldValidator =>

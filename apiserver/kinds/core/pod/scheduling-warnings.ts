@@ -1,21 +1,21 @@
 // Warns about ineffective, deprecated or duplicate entries in a Pod's affinity, topology spread
 // constraints, host aliases, DNS configuration and image pull secrets.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   getObject,
   getObjects,
   isSet,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   nodeSelectorTermWarnings,
   nodeLabelDeprecation,
-} from '../../validation/deprecation-warnings.js';
-import { maxWarnings } from './port-warnings.js';
-import { validateLabelValue } from '../../../apimachinery/validation/names.js';
-import type { Release } from '../../../releases/release.js';
-import { ipWarnings } from '../../validation/address-warnings.js';
+} from '../../validation/deprecation-warnings.ts';
+import { maxWarnings } from './port-warnings.ts';
+import { validateLabelValue } from '../../../apimachinery/validation/names.ts';
+import type { Release } from '../../../releases/release.ts';
+import { ipWarnings } from '../../validation/address-warnings.ts';
 
 const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';

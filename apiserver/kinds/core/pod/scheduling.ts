@@ -1,7 +1,7 @@
 // Validates a Pod's affinity, tolerations, topology spread constraints, and scheduling and
 // readiness gates.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { validateLabelValue } from '../../../apimachinery/validation/names.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { validateLabelValue } from '../../../apimachinery/validation/names.ts';
 import {
   reportLevelsUp,
   reportWithoutIndex,
@@ -15,7 +15,7 @@ import {
   evenIfUnset,
   uniqueBy,
   fromRelease,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -23,7 +23,7 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   atLeast,
   between,
@@ -31,8 +31,8 @@ import {
   labelSelector,
   qualifiedName,
   oneOf,
-} from '../../validation/value-validators.js';
-import { nodeSelector, preferredTerm } from './node-selector.js';
+} from '../../validation/value-validators.ts';
+import { nodeSelector, preferredTerm } from './node-selector.ts';
 
 const labelKeyNames = eachItem(qualifiedName);
 

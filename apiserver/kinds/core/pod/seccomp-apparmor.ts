@@ -1,22 +1,22 @@
 // Warns about the legacy seccomp and AppArmor annotations, and copies AppArmor annotations to the
 // corresponding fields of a new Pod.
-import { equalJson, ownValue } from '../../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import { equalJson, ownValue } from '../../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
 import {
   getObject,
   getOrCreateObject,
   isSet,
   getString,
   getStringMap,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   appArmorPrefix,
   hasProfileAnnotation,
   localhostProfilePrefix,
   seccompContainerPrefix,
   seccompPodAnnotation,
-} from './annotations.js';
-import { containersWithPaths } from './spec.js';
+} from './annotations.ts';
+import { containersWithPaths } from './spec.ts';
 
 const seccompDeprecation = 'non-functional in v1.27+; use the "seccompProfile" field instead';
 const appArmorDeprecation = 'deprecated since v1.30; use the "appArmorProfile" field instead';

@@ -1,7 +1,7 @@
 // Validates the security contexts of a Pod and its containers: user and group IDs, profiles,
 // sysctls, and conflicting or OS-specific fields.
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { noneOf } from '../../validation/union-validators.js';
+import { stringOrEmpty } from '../../../apimachinery/kube-object.ts';
+import { noneOf } from '../../validation/union-validators.ts';
 import {
   type FieldValidator,
   ifAnySet,
@@ -15,25 +15,25 @@ import {
   type ObjectValidator,
   unique,
   reportLevelsUp,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getBool,
   isSet,
   getOptionalBool,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   between,
   maxBytes,
   forbidden,
   oneOf,
   stringWhere,
-} from '../../validation/value-validators.js';
-import { descendingPath } from './paths.js';
-import { allContainers, type PodScope } from './validation-context.js';
-import { windowsOptions } from './windows.js';
-import { wasSentEmpty } from '../../../schema/empty-collections.js';
+} from '../../validation/value-validators.ts';
+import { descendingPath } from './paths.ts';
+import { allContainers, type PodScope } from './validation-context.ts';
+import { windowsOptions } from './windows.ts';
+import { wasSentEmpty } from '../../../schema/empty-collections.ts';
 
 const userOrGroupId = between(0, 2 ** 31 - 1);
 

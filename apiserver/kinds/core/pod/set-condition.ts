@@ -1,6 +1,6 @@
 // Sets the conditions that the server itself gives a Pod, as upstream's `UpdatePodCondition` does.
-import { getObject, getObjects } from '../../../apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import { getObject, getObjects } from '../../../apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
 
 /**
  * Makes a condition true. An existing one keeps its position, and its time if it was true already.

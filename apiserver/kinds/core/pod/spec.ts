@@ -1,5 +1,5 @@
 // Validates a PodSpec, in a Pod or in a template.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   objectValidator,
   ifSet,
@@ -10,18 +10,18 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
-} from '../../validation/validators.js';
-import { getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
-import { between, dnsLabel, labels, subdomain, oneOf } from '../../validation/value-validators.js';
-import { containers } from './containers.js';
-import { checkDns, hostnameFields } from './hostname-dns.js';
-import { checkPodLevelResources } from './pod-resources.js';
-import { resourceLimits } from './resources.js';
-import { affinity, checkTopologySpread, gateFields, toleration } from './scheduling.js';
-import type { ContainerWithPath, PodIdentity, PodScope } from './validation-context.js';
-import { osSpecificFields, podSecurity } from './security-context.js';
-import { checkVolumes } from './volumes.js';
-import { checkHostProcess } from './windows.js';
+} from '../../validation/validators.ts';
+import { getObjects, isSet, getString } from '../../../apimachinery/field-accessors.ts';
+import { between, dnsLabel, labels, subdomain, oneOf } from '../../validation/value-validators.ts';
+import { containers } from './containers.ts';
+import { checkDns, hostnameFields } from './hostname-dns.ts';
+import { checkPodLevelResources } from './pod-resources.ts';
+import { resourceLimits } from './resources.ts';
+import { affinity, checkTopologySpread, gateFields, toleration } from './scheduling.ts';
+import type { ContainerWithPath, PodIdentity, PodScope } from './validation-context.ts';
+import { osSpecificFields, podSecurity } from './security-context.ts';
+import { checkVolumes } from './volumes.ts';
+import { checkHostProcess } from './windows.ts';
 
 const claimSources = ['resourceClaimName', 'resourceClaimTemplateName'];
 

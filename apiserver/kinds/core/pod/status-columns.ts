@@ -1,9 +1,9 @@
 // Computes the READY, STATUS and RESTARTS columns of `kubectl get pods`. All three depend on the
 // progress of the init containers.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { findCondition } from '../../columns/cells.js';
-import { ageOf } from '../../columns/duration.js';
-import type { Cell } from '../../resource.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { findCondition } from '../../columns/cells.ts';
+import { ageOf } from '../../columns/duration.ts';
+import type { Cell } from '../../resource.ts';
 import {
   getObject,
   getObjects,
@@ -11,8 +11,8 @@ import {
   getInt,
   isSet,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { isSidecar } from './validation-context.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { isSidecar } from './validation-context.ts';
 
 interface InitProgress {
   /**

@@ -4,7 +4,7 @@ import {
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
+} from '../../../apimachinery/kube-object.ts';
 import {
   type FieldValidator,
   fromRelease,
@@ -18,9 +18,9 @@ import {
   unique,
   reportAs,
   ifNonEmpty,
-} from '../../validation/validators.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
-import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
+} from '../../validation/validators.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.ts';
 import {
   between,
   maxBytes,
@@ -28,7 +28,7 @@ import {
   oneOf,
   subdomain,
   forbidden,
-} from '../../validation/value-validators.js';
+} from '../../validation/value-validators.ts';
 
 /** The validators in this file have the Pod's spec as their scope. */
 type SpecScope = JsonObject | undefined;

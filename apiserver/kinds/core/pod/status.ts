@@ -1,25 +1,25 @@
 // Prepares and validates updates to a Pod's status.
-import { parseLegacyIp } from '../../../apimachinery/ip.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import { parseLegacyIp } from '../../../apimachinery/ip.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
 import {
   ifSet,
   objectValidator,
   eachItem,
   type ObjectValidator,
   immutableFields,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
   getOrCreateObject,
   getInt,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { isNonNil } from '../../../schema/empty-collections.js';
-import type { StrategyContext } from '../../resource.js';
-import { checkStatusReferences } from './status-references.js';
-import { isSidecar } from './validation-context.js';
-import { atLeast, ip, qualifiedName, subdomain } from '../../validation/value-validators.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { isNonNil } from '../../../schema/empty-collections.ts';
+import type { StrategyContext } from '../../resource.ts';
+import { checkStatusReferences } from './status-references.ts';
+import { isSidecar } from './validation-context.ts';
+import { atLeast, ip, qualifiedName, subdomain } from '../../validation/value-validators.ts';
 
 /** From 1.37 on, these are preserved too. An empty list still clears the first. */
 const claimFields = ['resourceClaimStatuses', 'extendedResourceClaimStatus'];

@@ -7,11 +7,11 @@ import {
   ifNonEmpty,
   mustBeSet,
   evenIfUnset,
-} from '../../validation/validators.js';
-import { annotations, forbidden, labels, oneOf } from '../../validation/value-validators.js';
-import { annotationsMatchFields, podAnnotations } from './annotations.js';
-import type { PodIdentity } from './validation-context.js';
-import { podSpec } from './spec.js';
+} from '../../validation/validators.ts';
+import { annotations, forbidden, labels, oneOf } from '../../validation/value-validators.ts';
+import { annotationsMatchFields, podAnnotations } from './annotations.ts';
+import type { PodIdentity } from './validation-context.ts';
+import { podSpec } from './spec.ts';
 
 const templateIdentity: PodIdentity = { isPod: false, name: '' };
 

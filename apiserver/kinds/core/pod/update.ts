@@ -1,14 +1,14 @@
 // Validates Pod updates. `mutableFields` lists the fields that may change, and all other changes
 // are reported in one final error. Fields that may change in only one direction, such as a deadline
 // that may only decrease, have their own checks before that.
-import { ownValue } from '../../../apimachinery/json/json.js';
+import { ownValue } from '../../../apimachinery/json/json.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apimachinery/kube-object.js';
-import { formatDiff, type DiffIgnore } from '../../validation/diff.js';
+} from '../../../apimachinery/kube-object.ts';
+import { formatDiff, type DiffIgnore } from '../../validation/diff.ts';
 import {
   objectValidator,
   ifSet,
@@ -16,7 +16,7 @@ import {
   mustBeNonEmpty,
   shortCircuit,
   type ObjectValidator,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   getObjects,
@@ -26,11 +26,11 @@ import {
   getString,
   getStringMap,
   decodedEqual,
-} from '../../../apimachinery/field-accessors.js';
-import { between } from '../../validation/value-validators.js';
-import { appArmorPrefix, mirrorAnnotation } from './annotations.js';
-import { noSurroundingWhitespace } from './containers.js';
-import { toleration } from './scheduling.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { between } from '../../validation/value-validators.ts';
+import { appArmorPrefix, mirrorAnnotation } from './annotations.ts';
+import { noSurroundingWhitespace } from './containers.ts';
+import { toleration } from './scheduling.ts';
 
 const ignore = (): boolean => true;
 

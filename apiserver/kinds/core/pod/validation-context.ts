@@ -1,6 +1,6 @@
 // Context that the validators of a Pod spec share.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { type FieldValidator, type ValidatorTable, eachItem } from '../../validation/validators.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { type FieldValidator, type ValidatorTable, eachItem } from '../../validation/validators.ts';
 
 export interface PodIdentity {
   /** False for a Pod template. Some checks apply only to Pods. */

@@ -1,15 +1,15 @@
 // Defaults for a Pod's volumes. A volume without a source becomes an emptyDir.
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty } from '../../../apimachinery/kube-object.ts';
 import {
   defaultObject,
   defaults,
   itemDefaults,
   defaultIf,
   whenEmpty,
-} from '../../validation/defaults.js';
-import { canonicalQuantity, canonicalResourceList } from '../../validation/quantities.js';
-import { fieldRefDefaults } from './downward-api.js';
-import { defaultPullPolicy } from './image.js';
+} from '../../validation/defaults.ts';
+import { canonicalQuantity, canonicalResourceList } from '../../validation/quantities.ts';
+import { fieldRefDefaults } from './downward-api.ts';
+import { defaultPullPolicy } from './image.ts';
 
 /** Defaults for the volume sources that Pods and PersistentVolumes share. */
 export const volumeSourceDefaults = defaults({

@@ -1,9 +1,9 @@
 // Validates the items of Secret, ConfigMap and downward API volumes.
-import { annotated, objectValidator, ifSet, mustBeNonEmpty } from '../../validation/validators.js';
-import { isSet } from '../../../apimachinery/field-accessors.js';
-import { between } from '../../validation/value-validators.js';
-import { volumeDownwardRefs } from './downward-api.js';
-import { localPath } from './paths.js';
+import { annotated, objectValidator, ifSet, mustBeNonEmpty } from '../../validation/validators.ts';
+import { isSet } from '../../../apimachinery/field-accessors.ts';
+import { between } from '../../validation/value-validators.ts';
+import { volumeDownwardRefs } from './downward-api.ts';
+import { localPath } from './paths.ts';
 
 export const fileMode = ifSet(
   annotated(

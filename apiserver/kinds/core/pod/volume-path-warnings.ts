@@ -1,14 +1,14 @@
 // Warns about overlapping paths in a volume: two files with the same path, or a file whose path is
 // a parent directory of another.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   getObject,
   getObjects,
   isEmpty,
   isSet,
   getString,
-} from '../../../apimachinery/field-accessors.js';
-import { maxWarnings } from './port-warnings.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { maxWarnings } from './port-warnings.ts';
 
 interface VolumeFile {
   readonly path: string;

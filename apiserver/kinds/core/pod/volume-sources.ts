@@ -1,6 +1,6 @@
 // Validates the volume sources that Pods and PersistentVolumes share. The misspellings in some
 // field paths match kube-apiserver.
-import { goPattern } from '../../../schema/regex/re2.js';
+import { goPattern } from '../../../schema/regex/re2.ts';
 import {
   type FieldValidator,
   objectValidator,
@@ -10,22 +10,22 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   reportAs,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getBool,
   isSet,
   getString,
   getStringMap,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   between,
   dnsLabel,
   stringFormat,
   stringWhere,
   oneOf,
-} from '../../validation/value-validators.js';
-import { pathWithoutBacksteps } from './paths.js';
+} from '../../validation/value-validators.ts';
+import { pathWithoutBacksteps } from './paths.ts';
 
 export const volumeSourceMessages = {
   none: 'must specify a volume type',

@@ -1,8 +1,8 @@
 // Validates a Pod's volumes. Each needs a unique name and exactly one source.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.js';
-import { pvcTemplate } from '../persistent-volume-claim/claim-spec.js';
-import { exactlyOneOf } from '../../validation/union-validators.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.ts';
+import { pvcTemplate } from '../persistent-volume-claim/claim-spec.ts';
+import { exactlyOneOf } from '../../validation/union-validators.ts';
 import {
   reportLevelsUp,
   ifAnySet,
@@ -11,22 +11,22 @@ import {
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
-} from '../../validation/validators.js';
-import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
-import type { ValidationContext } from '../../validation/validation-context.js';
-import { isNegative, asQuantity } from '../../validation/quantities.js';
-import { csiDriverName, dnsLabel, subdomain } from '../../validation/value-validators.js';
-import { descendingPath } from './paths.js';
-import { projectedVolume } from './projected-volumes.js';
-import type { PodIdentity } from './validation-context.js';
-import { downwardFile, fileMode, keyToPath } from './volume-files.js';
+} from '../../validation/validators.ts';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.ts';
+import type { ValidationContext } from '../../validation/validation-context.ts';
+import { isNegative, asQuantity } from '../../validation/quantities.ts';
+import { csiDriverName, dnsLabel, subdomain } from '../../validation/value-validators.ts';
+import { descendingPath } from './paths.ts';
+import { projectedVolume } from './projected-volumes.ts';
+import type { PodIdentity } from './validation-context.ts';
+import { downwardFile, fileMode, keyToPath } from './volume-files.ts';
 import {
   volumeSourceMessages,
   sharedSources as shared,
   sourcesWithSecret,
   iscsiSource,
-} from './volume-sources.js';
-import { pullPolicy } from './image.js';
+} from './volume-sources.ts';
+import { pullPolicy } from './image.ts';
 
 const files = { defaultMode: fileMode, items: eachItem(keyToPath) };
 const { cinder, storageos } = sourcesWithSecret(objectValidator({ name: mustBeNonEmpty() }));

@@ -1,7 +1,7 @@
 // Warnings for Pods and Pod templates about fields that are valid but deprecated, duplicated or
 // ineffective.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { validateDns1123Label } from '../../../apimachinery/validation/names.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import { validateDns1123Label } from '../../../apimachinery/validation/names.ts';
 import {
   getObject,
   getObjects,
@@ -9,7 +9,7 @@ import {
   isSet,
   getString,
   getStringMap,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   annotationWarnings,
   fractionalByteWarnings,
@@ -17,14 +17,14 @@ import {
   deprecatedPodAnnotations,
   podVolumeWarnings,
   nodeLabelDeprecation,
-} from '../../validation/deprecation-warnings.js';
-import { overlappingPathWarnings } from './volume-path-warnings.js';
-import { schedulingWarnings } from './scheduling-warnings.js';
-import { portWarnings, maxWarnings } from './port-warnings.js';
-import { profileWarnings } from './seccomp-apparmor.js';
-import { containersWithPaths } from './spec.js';
-import type { Release } from '../../../releases/release.js';
-import type { Strategy } from '../../resource.js';
+} from '../../validation/deprecation-warnings.ts';
+import { overlappingPathWarnings } from './volume-path-warnings.ts';
+import { schedulingWarnings } from './scheduling-warnings.ts';
+import { portWarnings, maxWarnings } from './port-warnings.ts';
+import { profileWarnings } from './seccomp-apparmor.ts';
+import { containersWithPaths } from './spec.ts';
+import type { Release } from '../../../releases/release.ts';
+import type { Strategy } from '../../resource.ts';
 
 export function podWarnings(
   pod: KubeObject,

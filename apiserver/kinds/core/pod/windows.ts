@@ -1,10 +1,10 @@
 // Validates the Windows options of a security context: GMSA credentials, the user name and
 // HostProcess containers.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.js';
-import { getBool, getOptionalBool } from '../../../apimachinery/field-accessors.js';
-import { stringFormat, subdomain } from '../../validation/value-validators.js';
-import { allContainers } from './validation-context.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.ts';
+import { getBool, getOptionalBool } from '../../../apimachinery/field-accessors.ts';
+import { stringFormat, subdomain } from '../../validation/value-validators.ts';
+import { allContainers } from './validation-context.ts';
 
 const maxCredentialKiB = 64;
 const maxDomainLength = 256;

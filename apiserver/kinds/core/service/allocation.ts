@@ -2,25 +2,25 @@
 // written and deleted in the Service's own transaction, so it can neither be shared nor leak. The
 // key of a cluster IP holds its IPAddress object, as in Kubernetes.
 import { createHash } from 'node:crypto';
-import { formatIp, parseLegacyIp } from '../../../apimachinery/ip.js';
-import { internalError } from '../../../apimachinery/api-error.js';
-import { type FieldError, invalid } from '../../../apimachinery/validation/field-error.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import type { Allocation } from '../../../storage/storage-types.js';
-import { nodePortKeyPrefix } from '../../../storage/node-port-bitmap.js';
-import type { AllocationContext } from '../../resource.js';
+import { formatIp, parseLegacyIp } from '../../../apimachinery/ip.ts';
+import { internalError } from '../../../apimachinery/api-error.ts';
+import { type FieldError, invalid } from '../../../apimachinery/validation/field-error.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import type { Allocation } from '../../../storage/storage-types.ts';
+import { nodePortKeyPrefix } from '../../../storage/node-port-bitmap.ts';
+import type { AllocationContext } from '../../resource.ts';
 import {
   getObjects,
   getInt,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
-import { ipAllocatorName, listAllocatableRanges, type AllocatableRange } from './cidrs.js';
-import { initIpFamilies, type ClusterIpFamilies } from './ip-families.js';
-import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.js';
-import * as svc from './type-predicates.js';
-import { ValidationContext } from '../../validation/validation-context.js';
-import { checkClusterIpFields } from './cluster-ip-validation.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { ipAllocatorName, listAllocatableRanges, type AllocatableRange } from './cidrs.ts';
+import { initIpFamilies, type ClusterIpFamilies } from './ip-families.ts';
+import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.ts';
+import * as svc from './type-predicates.ts';
+import { ValidationContext } from '../../validation/validation-context.ts';
+import { checkClusterIpFields } from './cluster-ip-validation.ts';
 
 /** The prefix is relative to the registry root. */
 export const ipAddressKeyPrefix = '/ipaddresses/';

@@ -7,8 +7,8 @@ import {
   parseCidr,
   parseIp,
   type Cidr,
-} from '../../../apimachinery/ip.js';
-import type { IpFamily } from './type-predicates.js';
+} from '../../../apimachinery/ip.ts';
+import type { IpFamily } from './type-predicates.ts';
 
 export class AddressRange {
   readonly family: IpFamily;

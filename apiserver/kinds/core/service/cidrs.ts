@@ -1,15 +1,15 @@
 // Finds the ranges to allocate cluster IPs from: those of ServiceCIDRs that are ready and not being
 // deleted (KEP-1880). An allocation commits only if that is still true.
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apimachinery/kube-object.ts';
 import {
   requireUnchanged,
   type KeyCondition,
   type WritePrecondition,
-} from '../../../storage/preconditions.js';
-import type { AllocationContext } from '../../resource.js';
-import { getStrings } from '../../../apimachinery/field-accessors.js';
-import { isConditionTrue } from '../../validation/status.js';
-import { AddressRange } from './allocator-ranges.js';
+} from '../../../storage/preconditions.ts';
+import type { AllocationContext } from '../../resource.ts';
+import { getStrings } from '../../../apimachinery/field-accessors.ts';
+import { isConditionTrue } from '../../validation/status.ts';
+import { AddressRange } from './allocator-ranges.ts';
 
 export const ipAllocatorName = 'ipallocator.k8s.io';
 

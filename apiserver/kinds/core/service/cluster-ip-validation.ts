@@ -1,19 +1,19 @@
 // Validates that a Service's cluster IPs and IP families are consistent, and restricts how they may
 // be updated. ip-families.ts checks them against the cluster's configured ranges.
-import { parseLegacyIp } from '../../../apimachinery/ip.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import { parseLegacyIp } from '../../../apimachinery/ip.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
 import {
   annotated,
   eachItem,
   type ObjectValidator,
   unique,
   ifSet,
-} from '../../validation/validators.js';
-import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
-import { ValidationContext } from '../../validation/validation-context.js';
-import { ip, oneOf } from '../../validation/value-validators.js';
-import { checkIpFamilyPolicy } from './ip-families.js';
-import * as svc from './type-predicates.js';
+} from '../../validation/validators.ts';
+import { getString, getStrings } from '../../../apimachinery/field-accessors.ts';
+import { ValidationContext } from '../../validation/validation-context.ts';
+import { ip, oneOf } from '../../validation/value-validators.ts';
+import { checkIpFamilyPolicy } from './ip-families.ts';
+import * as svc from './type-predicates.ts';
 
 const maxClusterIps = 2;
 const validators = {

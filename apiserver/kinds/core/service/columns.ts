@@ -1,5 +1,5 @@
 // Table columns for Services, and the load balancer address cell that Ingresses share.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   column,
   labelsCell,
@@ -7,9 +7,9 @@ import {
   scalarOr,
   wideColumn,
   withNameAndAge,
-} from '../../columns/cells.js';
-import type { Column } from '../../resource.js';
-import { getObjects, getStrings, getInt } from '../../../apimachinery/field-accessors.js';
+} from '../../columns/cells.ts';
+import type { Column } from '../../resource.ts';
+import { getObjects, getStrings, getInt } from '../../../apimachinery/field-accessors.ts';
 
 /** Returns the unique load balancer addresses, sorted. */
 export function loadBalancerAddresses(object: JsonObject): string[] {

@@ -1,12 +1,12 @@
 // Determines the IP families of a Service (KEP-563) from `ipFamilies`, its cluster IPs and the
 // cluster's configured ranges. A headless Service without a selector may use any family, because it
 // needs no range and its endpoints are managed externally.
-import type { FieldError } from '../../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { isEmpty, getString, getStrings } from '../../../apimachinery/field-accessors.js';
-import { ValidationContext } from '../../validation/validation-context.js';
-import * as svc from './type-predicates.js';
-import type { IpFamily } from './type-predicates.js';
+import type { FieldError } from '../../../apimachinery/validation/field-error.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
+import { isEmpty, getString, getStrings } from '../../../apimachinery/field-accessors.ts';
+import { ValidationContext } from '../../validation/validation-context.ts';
+import * as svc from './type-predicates.ts';
+import type { IpFamily } from './type-predicates.ts';
 
 export interface ClusterIpFamilies {
   /** The families that the cluster has ranges for, starting with the default. */

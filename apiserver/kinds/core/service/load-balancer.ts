@@ -1,8 +1,8 @@
 // Validates the load balancer fields of a Service, and the load balancer status of a Service or
 // Ingress.
-import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { parseLegacyIp } from '../../../apimachinery/ip.js';
-import { noneOf } from '../../validation/union-validators.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import { parseLegacyIp } from '../../../apimachinery/ip.ts';
+import { noneOf } from '../../validation/union-validators.ts';
 import {
   type FieldValidator,
   objectValidator,
@@ -10,7 +10,7 @@ import {
   eachItem,
   ifNonEmpty,
   type ObjectValidator,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getObject,
   isEmpty,
@@ -18,7 +18,7 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   ip,
   oneOf,
@@ -26,10 +26,10 @@ import {
   qualifiedName,
   subdomain,
   stringWhere,
-} from '../../validation/value-validators.js';
-import * as svc from './type-predicates.js';
-import type { Release } from '../../../releases/release.js';
-import { ipWarnings } from '../../validation/address-warnings.js';
+} from '../../validation/value-validators.ts';
+import * as svc from './type-predicates.ts';
+import type { Release } from '../../../releases/release.ts';
+import { ipWarnings } from '../../validation/address-warnings.ts';
 
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
 

@@ -1,7 +1,7 @@
 // Prepares a Service for create and update. Manifests usually omit cluster IPs and node ports and
 // are applied repeatedly, so omitted allocations are preserved. A client that changes only the type
 // sends back the fields of the old type, so those are dropped.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
 import {
   getObject,
   getObjects,
@@ -13,9 +13,9 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../apimachinery/field-accessors.js';
-import { clearStatus, keepStatus } from '../../validation/status.js';
-import * as svc from './type-predicates.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { clearStatus, keepStatus } from '../../validation/status.ts';
+import * as svc from './type-predicates.ts';
 
 const emptyStatus = clearStatus({ loadBalancer: {} });
 

@@ -1,19 +1,19 @@
 // Creates the Service strategy for the configured cluster IP and node port ranges.
-import type { Kind } from '../../kind.js';
+import type { Kind } from '../../kind.ts';
 import {
   createValidator,
   createUpdateValidator,
   createStatusValidator,
-} from '../../validation/validators.js';
-import { allocateService, serviceAllocations, type ServiceRanges } from './allocation.js';
-import { serviceColumns } from './columns.js';
-import { checkServiceStatus, loadBalancerWarnings } from './load-balancer.js';
-import { prepareServiceCreate, prepareServiceUpdate } from './prepare.js';
-import { AddressRange, PortRange } from './allocator-ranges.js';
-import { checkServiceUpdate, service } from './validation.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { isSet, getString, getStrings } from '../../../apimachinery/field-accessors.js';
-import { isExternalName, isHeadless, getServiceSpec } from './type-predicates.js';
+} from '../../validation/validators.ts';
+import { allocateService, serviceAllocations, type ServiceRanges } from './allocation.ts';
+import { serviceColumns } from './columns.ts';
+import { checkServiceStatus, loadBalancerWarnings } from './load-balancer.ts';
+import { prepareServiceCreate, prepareServiceUpdate } from './prepare.ts';
+import { AddressRange, PortRange } from './allocator-ranges.ts';
+import { checkServiceUpdate, service } from './validation.ts';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.ts';
+import { isSet, getString, getStrings } from '../../../apimachinery/field-accessors.ts';
+import { isExternalName, isHeadless, getServiceSpec } from './type-predicates.ts';
 import {
   defaultObject,
   defaults,
@@ -21,11 +21,11 @@ import {
   omitEmpty,
   defaultIf,
   whenEmpty,
-} from '../../validation/defaults.js';
-import * as svc from './type-predicates.js';
-import { type Release, defaultRelease } from '../../../releases/release.js';
-import { ipWarnings, cidrWarnings } from '../../validation/address-warnings.js';
-import { sameValue, untouched } from '../../validation/ratcheting.js';
+} from '../../validation/defaults.ts';
+import * as svc from './type-predicates.ts';
+import { type Release, defaultRelease } from '../../../releases/release.ts';
+import { ipWarnings, cidrWarnings } from '../../validation/address-warnings.ts';
+import { sameValue, untouched } from '../../validation/ratcheting.ts';
 
 // Defaults for Services. Values that depend on the old object are set in prepare.ts.
 

@@ -1,8 +1,8 @@
 // Rejects unspecified, loopback and link-local addresses, which must not receive Service traffic.
 import assert from 'node:assert/strict';
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { cidrRange, parseCidr, parseLegacyIp } from '../../../apimachinery/ip.js';
-import type { FieldValidator } from '../../validation/validators.js';
+import { stringOrEmpty } from '../../../apimachinery/kube-object.ts';
+import { cidrRange, parseCidr, parseLegacyIp } from '../../../apimachinery/ip.ts';
+import type { FieldValidator } from '../../validation/validators.ts';
 
 const specialRanges = [
   ['127.0.0.0/8', '::1/128', 'may not be in the loopback range (127.0.0.0/8, ::1/128)'],

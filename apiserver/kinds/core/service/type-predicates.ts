@@ -1,6 +1,6 @@
 // Predicates that derive from a Service's type and policies whether it has cluster IPs, node ports
 // or a health check port.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 import {
   getObject,
   getObjects,
@@ -8,8 +8,8 @@ import {
   getOptionalBool,
   getString,
   getStrings,
-} from '../../../apimachinery/field-accessors.js';
-import { parseLegacyIp } from '../../../apimachinery/ip.js';
+} from '../../../apimachinery/field-accessors.ts';
+import { parseLegacyIp } from '../../../apimachinery/ip.ts';
 
 export const getServiceSpec = (service: JsonObject): JsonObject => getObject(service, 'spec') ?? {};
 

@@ -1,6 +1,6 @@
 // Validates Services and updates to them.
-import { stringOrEmpty, type KubeObject } from '../../../apimachinery/kube-object.js';
-import { dependingOn } from '../../validation/union-validators.js';
+import { stringOrEmpty, type KubeObject } from '../../../apimachinery/kube-object.ts';
+import { dependingOn } from '../../validation/union-validators.ts';
 import {
   objectValidator,
   ifSet,
@@ -11,7 +11,7 @@ import {
   evenIfUnset,
   ifNonEmpty,
   unique,
-} from '../../validation/validators.js';
+} from '../../validation/validators.ts';
 import {
   getInt,
   isEmpty,
@@ -19,7 +19,7 @@ import {
   getString,
   getStringMap,
   getObjects,
-} from '../../../apimachinery/field-accessors.js';
+} from '../../../apimachinery/field-accessors.ts';
 import {
   between,
   ip,
@@ -31,11 +31,11 @@ import {
   portNumberOrName,
   qualifiedName,
   protocol,
-} from '../../validation/value-validators.js';
-import { checkClusterIpUpdate, checkClusterIpFields } from './cluster-ip-validation.js';
-import { checkLoadBalancer, checkSourceRanges } from './load-balancer.js';
-import * as svc from './type-predicates.js';
-import { nonSpecialIp } from './special-addresses.js';
+} from '../../validation/value-validators.ts';
+import { checkClusterIpUpdate, checkClusterIpFields } from './cluster-ip-validation.ts';
+import { checkLoadBalancer, checkSourceRanges } from './load-balancer.ts';
+import * as svc from './type-predicates.ts';
+import { nonSpecialIp } from './special-addresses.ts';
 
 const portFields = objectValidator({
   port: portNumber,

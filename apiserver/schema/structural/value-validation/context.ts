@@ -1,15 +1,15 @@
 // The state and helpers shared by custom resource value validation: errors, work budget and paths.
-import { quote } from '../../../apimachinery/api-error.js';
+import { quote } from '../../../apimachinery/api-error.ts';
 import {
   invalid,
   maxFieldErrors,
   type ErrorNotes,
   type FieldError,
-} from '../../../apimachinery/validation/field-error.js';
-import type { Json } from '../../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import type { Release } from '../../../releases/release.js';
-import type { MatchBudget } from '../../regex/re2.js';
+} from '../../../apimachinery/validation/field-error.ts';
+import type { Json } from '../../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import type { Release } from '../../../releases/release.ts';
+import type { MatchBudget } from '../../regex/re2.ts';
 
 /** One validation pass. Each junctor branch collects its own errors, and all share the budget. */
 export interface Walk {

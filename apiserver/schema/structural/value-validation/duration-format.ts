@@ -1,6 +1,6 @@
 // Parses a string with the format `duration`: a Go duration such as `1.5h`, or any text that has whole
 // numbers with units, such as `5 days` or `P1D`. Whatever else is in that text is ignored.
-import { parseGoDurationNanos } from '../../../apimachinery/duration.js';
+import { parseGoDurationNanos } from '../../../apimachinery/duration.ts';
 
 const second = 1_000_000_000n;
 const day = 86_400n * second;

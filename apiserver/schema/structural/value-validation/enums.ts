@@ -3,10 +3,10 @@
 import {
   formatSupportedValues,
   formatBadValue,
-} from '../../../apimachinery/validation/field-error.js';
-import { isJsonObject, type Json } from '../../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { identityOf } from '../../unique-items.js';
+} from '../../../apimachinery/validation/field-error.ts';
+import { isJsonObject, type Json } from '../../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import { identityOf } from '../../unique-items.ts';
 
 export interface EnumValues {
   readonly values: readonly Json[];

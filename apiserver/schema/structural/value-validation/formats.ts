@@ -1,16 +1,16 @@
 // The formats that a CRD schema may use, as listed by kube-openapi's strfmt and
 // apiextensions. As in kube-apiserver, other formats are not checked.
-import { parseIp, parseLegacyCidr, parseLegacyIp } from '../../../apimachinery/ip.js';
-import { ownValue } from '../../../apimachinery/json/json.js';
+import { parseIp, parseLegacyCidr, parseLegacyIp } from '../../../apimachinery/ip.ts';
+import { ownValue } from '../../../apimachinery/json/json.ts';
 import {
   validateDns1123Label,
   validateDns1123Subdomain,
-} from '../../../apimachinery/validation/names.js';
-import { isRfc3339 } from '../../../apimachinery/time.js';
-import { isRequestUri } from '../../../apimachinery/go-url.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { defaultRelease, type Release } from '../../../releases/release.js';
-import { parseDurationFormat } from './duration-format.js';
+} from '../../../apimachinery/validation/names.ts';
+import { isRfc3339 } from '../../../apimachinery/time.ts';
+import { isRequestUri } from '../../../apimachinery/go-url.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import { defaultRelease, type Release } from '../../../releases/release.ts';
+import { parseDurationFormat } from './duration-format.ts';
 
 type Check = (text: string) => boolean;
 

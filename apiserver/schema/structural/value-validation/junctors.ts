@@ -1,10 +1,10 @@
 // Validates a value against anyOf, oneOf, allOf and not. If no branch matches, the errors of the
 // closest one are reported.
-import { quote } from '../../../apimachinery/api-error.js';
-import type { FieldError, Origin } from '../../../apimachinery/validation/field-error.js';
-import type { Json } from '../../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { pathlessError, isOver, type Walk } from './context.js';
+import { quote } from '../../../apimachinery/api-error.ts';
+import type { FieldError, Origin } from '../../../apimachinery/validation/field-error.ts';
+import type { Json } from '../../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import { pathlessError, isOver, type Walk } from './context.ts';
 
 /** Branches and their errors are charged, because a schema may have thousands for each item. */
 const stepsPerBranch = 60;

@@ -1,9 +1,9 @@
 // Decides whether a number fits the type and format of a CRD's field, which Kubernetes checks from
 // 1.36 on. It checks the schema's own bounds too, and one that does not fit makes every value invalid.
-import { isJsonNumber } from '../../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import type { Release } from '../../../releases/release.js';
-import { numberFormat } from './formats.js';
+import { isJsonNumber } from '../../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import type { Release } from '../../../releases/release.ts';
+import { numberFormat } from './formats.ts';
 
 /** `format` is a result of `numberFormat`. */
 export function fitsType(value: number | bigint, { type }: SchemaNode, format?: string): boolean {

@@ -6,15 +6,15 @@ import {
   type ErrorNotes,
   type FieldError,
   withSortedKeys,
-} from '../../../apimachinery/validation/field-error.js';
-import { type Json, isJsonNumber } from '../../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { enumOf } from './enums.js';
-import { formatCheck, numberFormat } from './formats.js';
-import { findUnfitBounds, fitsType, type BoundKeyword } from './number-range.js';
-import { pathlessError, typeInvalid, chargeString, invalidValue, type Walk } from './context.js';
-import { goPattern, PatternError, type MatchBudget } from '../../regex/re2.js';
-import { adviseSubdomain } from '../../../apimachinery/validation/names.js';
+} from '../../../apimachinery/validation/field-error.ts';
+import { type Json, isJsonNumber } from '../../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import { enumOf } from './enums.ts';
+import { formatCheck, numberFormat } from './formats.ts';
+import { findUnfitBounds, fitsType, type BoundKeyword } from './number-range.ts';
+import { pathlessError, typeInvalid, chargeString, invalidValue, type Walk } from './context.ts';
+import { goPattern, PatternError, type MatchBudget } from '../../regex/re2.ts';
+import { adviseSubdomain } from '../../../apimachinery/validation/names.ts';
 
 export function checkString(value: string, node: SchemaNode, path: string, walk: Walk): void {
   const { errors } = walk;

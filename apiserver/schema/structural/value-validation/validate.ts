@@ -6,13 +6,13 @@ import {
   tooMany,
   maxFieldErrors,
   type FieldError,
-} from '../../../apimachinery/validation/field-error.js';
-import { equalJson, ownValue } from '../../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../apimachinery/schema-node.js';
-import { checkJunctors } from './junctors.js';
-import { formatCheck, numberFormat } from './formats.js';
-import { checkEnum, checkNumber, checkString } from './scalars.js';
+} from '../../../apimachinery/validation/field-error.ts';
+import { equalJson, ownValue } from '../../../apimachinery/json/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../apimachinery/schema-node.ts';
+import { checkJunctors } from './junctors.ts';
+import { formatCheck, numberFormat } from './formats.ts';
+import { checkEnum, checkNumber, checkString } from './scalars.ts';
 import {
   pathlessError,
   isOver,
@@ -22,11 +22,11 @@ import {
   chargeValue,
   invalidValue,
   type Walk,
-} from './context.js';
-import { MatchBudget } from '../../regex/re2.js';
-import { defaultRelease, type Release } from '../../../releases/release.js';
-import { isUnchanged, itemsByKeys } from '../list-map-keys.js';
-import { uniformNode } from '../uniform-node.js';
+} from './context.ts';
+import { MatchBudget } from '../../regex/re2.ts';
+import { defaultRelease, type Release } from '../../../releases/release.ts';
+import { isUnchanged, itemsByKeys } from '../list-map-keys.ts';
+import { uniformNode } from '../uniform-node.ts';
 
 export interface CheckOptions {
   readonly release?: Release;

@@ -1,6 +1,6 @@
 // The step happens while the controller is down, so it must find the changes when it starts.
-import { defineFault } from '../fault.js';
-import { performWhileDown } from '../shared/suspension.js';
+import { defineFault } from '../fault.ts';
+import { performWhileDown } from '../shared/suspension.ts';
 
 export const downtime = defineFault({
   name: 'downtime',

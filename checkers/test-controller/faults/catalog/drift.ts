@@ -1,26 +1,26 @@
 // After a step, another client deletes or edits an object that the controller has just created, and
 // the controller should restore it. For example, a new Deployment gets one run that deletes it and
 // one that raises its `spec.replicas`.
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { joinPath } from '../../../../apiserver/apimachinery/json/diff.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { isKind } from '../../../group-kind.js';
-import { variesIn } from '../../compare/compare.js';
-import { isCorrectable } from '../../model/difference.js';
-import { InconclusiveError } from '../../model/errors.js';
-import { isOwnAnnotation, toFieldPath, type FieldPath } from '../../model/field-path.js';
-import type { ObjectKey } from '../../model/object-key.js';
-import type { ObjectHistory } from '../../model/snapshot.js';
-import { countExisting, groupOf, type ObjectGroup } from '../../model/state.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { getObject } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { joinPath } from '../../../../apiserver/apimachinery/json/diff.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { isKind } from '../../../group-kind.ts';
+import { variesIn } from '../../compare/compare.ts';
+import { isCorrectable } from '../../model/difference.ts';
+import { InconclusiveError } from '../../model/errors.ts';
+import { isOwnAnnotation, toFieldPath, type FieldPath } from '../../model/field-path.ts';
+import type { ObjectKey } from '../../model/object-key.ts';
+import type { ObjectHistory } from '../../model/snapshot.ts';
+import { countExisting, groupOf, type ObjectGroup } from '../../model/state.ts';
 import {
   expectPromptReaction,
   notApplicableError,
   type ActiveFault,
   type FaultContext,
-} from '../fault-context.js';
-import { defineFault, type PlanContext, type RunPlan } from '../fault.js';
-import type { WritePoint } from '../write-points.js';
+} from '../fault-context.ts';
+import { defineFault, type PlanContext, type RunPlan } from '../fault.ts';
+import type { WritePoint } from '../write-points.ts';
 
 /** The other client's change. Without a patch, it deletes the object. */
 interface Change {

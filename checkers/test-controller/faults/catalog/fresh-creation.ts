@@ -1,9 +1,9 @@
 // The controller sees an object for the first time in its updated form. The run spans all of the
 // user's steps up to the update.
-import { isCorrectable, type Difference } from '../../model/difference.js';
-import { isUpdatedByStep } from '../../model/snapshot.js';
-import { defineFault } from '../fault.js';
-import { hideSteps } from '../shared/suspension.js';
+import { isCorrectable, type Difference } from '../../model/difference.ts';
+import { isUpdatedByStep } from '../../model/snapshot.ts';
+import { defineFault } from '../fault.ts';
+import { hideSteps } from '../shared/suspension.ts';
 
 /** Step 0 only starts the controller. */
 const firstUserStepIndex = 1;

@@ -4,9 +4,9 @@ import { setImmediate } from 'node:timers/promises';
 import type {
   FaultHandle,
   RequestMatch,
-} from '../../../../apiserver/apimachinery/test-control-types.js';
-import { isWatch, resourcesOf } from '../../model/request-records.js';
-import { Stopwatch } from '../../run/stopwatch.js';
+} from '../../../../apiserver/apimachinery/test-control-types.ts';
+import { isWatch, resourcesOf } from '../../model/request-records.ts';
+import { Stopwatch } from '../../run/stopwatch.ts';
 import {
   expectPromptReaction,
   inject,
@@ -15,8 +15,8 @@ import {
   watchLagMs,
   type ActiveFault,
   type FaultContext,
-} from '../fault-context.js';
-import { defineFault, type PlanContext, type RunPlan } from '../fault.js';
+} from '../fault-context.ts';
+import { defineFault, type PlanContext, type RunPlan } from '../fault.ts';
 
 /** `deliverInRounds` ends after this many rounds with events, even if each has led to further events. */
 const maxRounds = 5;

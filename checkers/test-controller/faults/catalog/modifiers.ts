@@ -1,6 +1,6 @@
 // The values of --faults that have no runs of their own, and only extend those of the faults.
 // selection.ts turns each into a boolean.
-import type { FaultChoice } from '../fault.js';
+import type { FaultChoice } from '../fault.ts';
 
 export const laterWrites: FaultChoice = {
   name: 'later-writes',

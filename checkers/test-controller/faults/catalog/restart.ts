@@ -1,11 +1,11 @@
 // The controller is restarted when it has finished a step, so it has no reason to write anything.
-import { writesBetween } from '../../compare/compare-work.js';
-import type { Difference } from '../../model/difference.js';
-import { isOwnAnnotation, isStatusPath } from '../../model/field-path.js';
-import { masks } from '../../model/masks.js';
-import { groupOf, hasSameValue, valueAt } from '../../model/state.js';
-import { expectPromptReaction } from '../fault-context.js';
-import { defineFault, type Circumstances } from '../fault.js';
+import { writesBetween } from '../../compare/compare-work.ts';
+import type { Difference } from '../../model/difference.ts';
+import { isOwnAnnotation, isStatusPath } from '../../model/field-path.ts';
+import { masks } from '../../model/masks.ts';
+import { groupOf, hasSameValue, valueAt } from '../../model/state.ts';
+import { expectPromptReaction } from '../fault-context.ts';
+import { defineFault, type Circumstances } from '../fault.ts';
 
 export const restart = defineFault({
   name: 'restart',

@@ -9,20 +9,20 @@
 //   this      before  1 replica, with finalizers and a status   the settled state before this step
 //   this      after   3 replicas, but still the old status      the start of this step
 import assert from 'node:assert/strict';
-import type { RequestMatch } from '../../../../apiserver/apimachinery/test-control-types.js';
-import type { Resource } from '../../../../apiserver/kinds/resource.js';
-import { matchesAny } from '../../../../cluster/test-controls/match.js';
-import { isKind } from '../../../group-kind.js';
-import type { ObjectRecord } from '../../../live/recorder.js';
-import { describeStaleView } from '../../compare/describe-change.js';
-import type { Difference } from '../../model/difference.js';
-import { isOwnAnnotation } from '../../model/field-path.js';
-import { isGeneratedKey } from '../../model/object-key.js';
-import { acceptsStaleData, resourceNameOf, resourcesOf } from '../../model/request-records.js';
-import { stepUser, type Step } from '../../model/scenario.js';
-import { isUpdatedByStep } from '../../model/snapshot.js';
-import { groupOf, hasSameValue, isPod } from '../../model/state.js';
-import type { ActionEdge, Run } from '../../run/run.js';
+import type { RequestMatch } from '../../../../apiserver/apimachinery/test-control-types.ts';
+import type { Resource } from '../../../../apiserver/kinds/resource.ts';
+import { matchesAny } from '../../../../cluster/test-controls/match.ts';
+import { isKind } from '../../../group-kind.ts';
+import type { ObjectRecord } from '../../../live/recorder.ts';
+import { describeStaleView } from '../../compare/describe-change.ts';
+import type { Difference } from '../../model/difference.ts';
+import { isOwnAnnotation } from '../../model/field-path.ts';
+import { isGeneratedKey } from '../../model/object-key.ts';
+import { acceptsStaleData, resourceNameOf, resourcesOf } from '../../model/request-records.ts';
+import { stepUser, type Step } from '../../model/scenario.ts';
+import { isUpdatedByStep } from '../../model/snapshot.ts';
+import { groupOf, hasSameValue, isPod } from '../../model/state.ts';
+import type { ActionEdge, Run } from '../../run/run.ts';
 import {
   expectPromptReaction,
   inject,
@@ -31,14 +31,14 @@ import {
   watchLagMs,
   type ActiveFault,
   type FaultContext,
-} from '../fault-context.js';
+} from '../fault-context.ts';
 import {
   defineFault,
   type Circumstances,
   type DifferenceAssumption,
   type PlanContext,
   type RunPlan,
-} from '../fault.js';
+} from '../fault.ts';
 
 /** The reads that return old data, and the moment that they show. */
 interface StaleView {

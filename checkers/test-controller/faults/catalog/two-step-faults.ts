@@ -4,14 +4,14 @@
 //   skipped-step   The controller sees no event until step 3 is done, so it never sees 3 replicas.
 //   overlap        Step 3 begins right after one of the controller's writes for step 2.
 //   recreate       For a deletion and an apply: the objects return as soon as they are gone.
-import type { Expectation } from '../../compare/expectation.js';
-import { isIrreversible, isOnSide, type Difference } from '../../model/difference.js';
-import { isAnnotation, isStatusPath, wholeObject } from '../../model/field-path.js';
-import type { Step } from '../../model/scenario.js';
-import { isDeletedByStep, type ObjectHistory } from '../../model/snapshot.js';
-import { countExisting, groupOf, hasSameValue, type State } from '../../model/state.js';
-import { isDeleting } from '../../run/actions.js';
-import { Stopwatch } from '../../run/stopwatch.js';
+import type { Expectation } from '../../compare/expectation.ts';
+import { isIrreversible, isOnSide, type Difference } from '../../model/difference.ts';
+import { isAnnotation, isStatusPath, wholeObject } from '../../model/field-path.ts';
+import type { Step } from '../../model/scenario.ts';
+import { isDeletedByStep, type ObjectHistory } from '../../model/snapshot.ts';
+import { countExisting, groupOf, hasSameValue, type State } from '../../model/state.ts';
+import { isDeleting } from '../../run/actions.ts';
+import { Stopwatch } from '../../run/stopwatch.ts';
 import {
   expectPromptReaction,
   MissedFaultError,
@@ -21,11 +21,11 @@ import {
   waitWhile,
   type ActiveFault,
   type FaultContext,
-} from '../fault-context.js';
-import { defineFault, type Fault, type PlanContext, type RunPlan } from '../fault.js';
-import { injectAtWrite } from '../shared/at-write.js';
-import { hideSteps } from '../shared/suspension.js';
-import { findTargets } from '../write-points.js';
+} from '../fault-context.ts';
+import { defineFault, type Fault, type PlanContext, type RunPlan } from '../fault.ts';
+import { injectAtWrite } from '../shared/at-write.ts';
+import { hideSteps } from '../shared/suspension.ts';
+import { findTargets } from '../write-points.ts';
 
 /** The facts about the two steps. */
 interface Span {

@@ -1,14 +1,14 @@
 // The old version of --upgrade-from performs all steps so far, and then the new one takes over.
-import { performCleanStep } from '../../clean-runs/clean-step.js';
-import { findRejected, findReplaced } from '../../compare/compare-work.js';
-import { isCorrectable, isOnSide, type Difference } from '../../model/difference.js';
-import { InconclusiveError } from '../../model/errors.js';
-import { isLabelOrAnnotation } from '../../model/field-path.js';
-import { describeStep } from '../../model/scenario.js';
-import { countExisting, groupOf, hasSameValue } from '../../model/state.js';
-import { cutOffLine } from '../../run/evidence.js';
-import { expectDelayedReaction, type ActiveFault, type FaultContext } from '../fault-context.js';
-import { defineFault, type Circumstances } from '../fault.js';
+import { performCleanStep } from '../../clean-runs/clean-step.ts';
+import { findRejected, findReplaced } from '../../compare/compare-work.ts';
+import { isCorrectable, isOnSide, type Difference } from '../../model/difference.ts';
+import { InconclusiveError } from '../../model/errors.ts';
+import { isLabelOrAnnotation } from '../../model/field-path.ts';
+import { describeStep } from '../../model/scenario.ts';
+import { countExisting, groupOf, hasSameValue } from '../../model/state.ts';
+import { cutOffLine } from '../../run/evidence.ts';
+import { expectDelayedReaction, type ActiveFault, type FaultContext } from '../fault-context.ts';
+import { defineFault, type Circumstances } from '../fault.ts';
 
 const maxOldVersionLogLines = 5;
 

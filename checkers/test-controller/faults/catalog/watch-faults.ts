@@ -1,15 +1,15 @@
 // The faults that affect all watches of the controller during a step.
-import { isWatch } from '../../model/request-records.js';
-import type { Run } from '../../run/run.js';
+import { isWatch } from '../../model/request-records.ts';
+import type { Run } from '../../run/run.ts';
 import {
   expectPromptReaction,
   inject,
   watchLagMs,
   type ActiveFault,
   type FaultContext,
-} from '../fault-context.js';
-import { defineFault, type PlanContext, type RunPlan } from '../fault.js';
-import { performAndEndWatches, stallOpenWatches } from '../shared/suspension.js';
+} from '../fault-context.ts';
+import { defineFault, type PlanContext, type RunPlan } from '../fault.ts';
+import { performAndEndWatches, stallOpenWatches } from '../shared/suspension.ts';
 
 export const watchLag = defineFault({
   name: 'watch-lag',

@@ -1,17 +1,17 @@
 // The faults that strike at one write of the controller.
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import type { RequestRecord } from '../../../../apiserver/apimachinery/test-control-types.js';
-import { InconclusiveError } from '../../model/errors.js';
-import { isGeneratedKey } from '../../model/object-key.js';
-import type { Run } from '../../run/run.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import type { RequestRecord } from '../../../../apiserver/apimachinery/test-control-types.ts';
+import { InconclusiveError } from '../../model/errors.ts';
+import { isGeneratedKey } from '../../model/object-key.ts';
+import type { Run } from '../../run/run.ts';
 import {
   expectDelayedReaction,
   expectPromptReaction,
   type ActiveFault,
   type FaultContext,
-} from '../fault-context.js';
-import { defineFault, type DifferenceAssumption } from '../fault.js';
-import { failWrite, holdWrite, planAtWrites } from '../shared/at-write.js';
+} from '../fault-context.ts';
+import { defineFault, type DifferenceAssumption } from '../fault.ts';
+import { failWrite, holdWrite, planAtWrites } from '../shared/at-write.ts';
 
 const unknownGeneratedName: DifferenceAssumption = {
   name: 'unknown-generated-name',

@@ -2,16 +2,16 @@
 import type {
   FaultAction,
   FaultHandle,
-} from '../../../../apiserver/apimachinery/test-control-types.js';
-import { matchesRequest } from '../../../../cluster/test-controls/match.js';
+} from '../../../../apiserver/apimachinery/test-control-types.ts';
+import { matchesRequest } from '../../../../cluster/test-controls/match.ts';
 import {
   expectDelayedReaction,
   inject,
   type ActiveFault,
   type FaultContext,
-} from '../fault-context.js';
-import type { PlanContext, RunPlan } from '../fault.js';
-import { findChangesOf, findTargets, thinOut, type WritePoint } from '../write-points.js';
+} from '../fault-context.ts';
+import type { PlanContext, RunPlan } from '../fault.ts';
+import { findChangesOf, findTargets, thinOut, type WritePoint } from '../write-points.ts';
 
 /** If a write has more later writes than this, they are sampled. */
 const maxLaterWrites = 4;

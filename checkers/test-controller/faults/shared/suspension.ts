@@ -1,9 +1,9 @@
 // Performs steps while the controller learns nothing about the cluster, because it is down or its
 // watches are stalled. A stalled watch stays open, and its events are queued until the rule that
 // stalls it is removed.
-import type { FaultHandle } from '../../../../apiserver/apimachinery/test-control-types.js';
-import { describeStep, type Step } from '../../model/scenario.js';
-import { isDeleting } from '../../run/actions.js';
+import type { FaultHandle } from '../../../../apiserver/apimachinery/test-control-types.ts';
+import { describeStep, type Step } from '../../model/scenario.ts';
+import { isDeleting } from '../../run/actions.ts';
 import {
   expectPromptReaction,
   inject,
@@ -14,7 +14,7 @@ import {
   type ActiveFault,
   type FaultContext,
   type MissedFaultError,
-} from '../fault-context.js';
+} from '../fault-context.ts';
 
 /** Holds back the events of the steps, and then ends the watches without sending those events. */
 export const performAndEndWatches = (

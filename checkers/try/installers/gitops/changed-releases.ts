@@ -1,31 +1,31 @@
 // Decides which HelmReleases --only-changed leaves out, by comparing the deliveries of two versions.
 // In doubt, a release counts as changed.
-import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
-import { append, closureOf } from '../../../../runtime/collections/collections.js';
-import { groupKindOf, isKind } from '../../../group-kind.js';
-import { podSpecOfManifest } from '../../snapshot/pods.js';
-import type { Trial } from '../../trial/trial.js';
-import { digestOf } from '../../../repository/model/render-cache.js';
-import { fluxHelmRelease } from '../../../repository/flux/flux-helm-release.js';
-import { fluxKustomization } from '../../../repository/flux/flux-kustomization.js';
-import { recordPulledCharts } from '../helm.js';
-import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.js';
-import { ancestryOf, type Delivery } from '../../../repository/model/delivery.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.ts';
+import { isCrd, isNamespace } from '../../../../client/apply/apply-order.ts';
+import { append, closureOf } from '../../../../runtime/collections/collections.ts';
+import { groupKindOf, isKind } from '../../../group-kind.ts';
+import { podSpecOfManifest } from '../../snapshot/pods.ts';
+import type { Trial } from '../../trial/trial.ts';
+import { digestOf } from '../../../repository/model/render-cache.ts';
+import { fluxHelmRelease } from '../../../repository/flux/flux-helm-release.ts';
+import { fluxKustomization } from '../../../repository/flux/flux-kustomization.ts';
+import { recordPulledCharts } from '../helm.ts';
+import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.ts';
+import { ancestryOf, type Delivery } from '../../../repository/model/delivery.ts';
 import {
   collectDeliveries,
   gitOpsKindOf,
-} from '../../../repository/clusters/collect-deliveries.js';
-import { definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
-import { previewRelease } from './reconcile/releases.js';
-import { isFluxSource } from '../../../repository/flux/flux-sources.js';
-import type { GitOpsContext } from './trial-context.js';
+} from '../../../repository/clusters/collect-deliveries.ts';
+import { definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.ts';
+import { previewRelease } from './reconcile/releases.ts';
+import { isFluxSource } from '../../../repository/flux/flux-sources.ts';
+import type { GitOpsContext } from './trial-context.ts';
 
 /** One version of a project, with its deliveries, of which none has been applied. */
 export interface Survey {

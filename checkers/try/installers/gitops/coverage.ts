@@ -1,30 +1,30 @@
 // Records for the report which deliveries were checked, which were not, and their likely mistakes.
-import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../../runtime/collections/collections.js';
-import { groupKindOf } from '../../../group-kind.js';
-import { describeObject } from '../../../report.js';
-import type { LikelyMistake } from '../../../repository/model/not-rendered.js';
-import { hasStandInCrd } from '../../prerequisites/stand-ins.js';
-import { misspelledFieldRule } from '../../rules/installation/deliveries.js';
-import { missingPathRule } from '../../rules/installation/inputs.js';
-import { missingKeyRule } from '../../rules/installation/missing-key.js';
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { append } from '../../../../runtime/collections/collections.ts';
+import { groupKindOf } from '../../../group-kind.ts';
+import { describeObject } from '../../../report.ts';
+import type { LikelyMistake } from '../../../repository/model/not-rendered.ts';
+import { hasStandInCrd } from '../../prerequisites/stand-ins.ts';
+import { misspelledFieldRule } from '../../rules/installation/deliveries.ts';
+import { missingPathRule } from '../../rules/installation/inputs.ts';
+import { missingKeyRule } from '../../rules/installation/missing-key.ts';
 import {
   missingConfigMapRule,
   missingSecretRule,
-} from '../../rules/installation/missing-objects.js';
-import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.js';
-import { objectRejectedRule } from '../../rules/later-phases/rejections.js';
-import type { Omission } from '../../rules/moments.js';
-import { problemOf, type AnyRule, type RuleProblem } from '../../rules/rule.js';
-import type { Trial } from '../../trial/trial.js';
-import type { Delivery } from '../../../repository/model/delivery.js';
-import type { SourceResolver } from '../../../repository/model/source-resolver.js';
-import { listInvalidFields, listUncheckedFields } from '../../../repository/model/spec-fields.js';
-import { notAppliedReason } from './reconcile/next-action.js';
-import type { Reconciled } from './reconcile/reconciliation.js';
-import { describeRemoteBase } from '../../../repository/overlay/build-inputs.js';
-import type { GitOpsContext } from './trial-context.js';
+} from '../../rules/installation/missing-objects.ts';
+import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.ts';
+import { objectRejectedRule } from '../../rules/later-phases/rejections.ts';
+import type { Omission } from '../../rules/moments.ts';
+import { problemOf, type AnyRule, type RuleProblem } from '../../rules/rule.ts';
+import type { Trial } from '../../trial/trial.ts';
+import type { Delivery } from '../../../repository/model/delivery.ts';
+import type { SourceResolver } from '../../../repository/model/source-resolver.ts';
+import { listInvalidFields, listUncheckedFields } from '../../../repository/model/spec-fields.ts';
+import { notAppliedReason } from './reconcile/next-action.ts';
+import type { Reconciled } from './reconcile/reconciliation.ts';
+import { describeRemoteBase } from '../../../repository/overlay/build-inputs.ts';
+import type { GitOpsContext } from './trial-context.ts';
 
 const rulesByMistake: Readonly<Record<LikelyMistake['type'], AnyRule>> = {
   'missing-path': missingPathRule,

@@ -2,44 +2,44 @@
 // with `chart: ./charts/shop` has been applied, it installs that chart with the release's values.
 // `collectDeliveries` finds and renders the deliveries, reconciliation.ts applies them, and this file
 // reports the results. README.md defines the terms.
-import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { describeObject } from '../../../report.js';
-import { portablePath } from '../../../repository/files/root.js';
-import { deliveryFailedRule } from '../../rules/installation/deliveries.js';
-import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
-import { problemOf, type RuleProblem } from '../../rules/rule.js';
-import { splitComplaints, withoutValues } from '../../rules/shared/complaints.js';
-import type { Trial } from '../../trial/trial.js';
-import { recordPulledCharts } from '../helm.js';
-import { deleteObjects, resultOf } from '../manifests.js';
+import { equalJson } from '../../../../apiserver/apimachinery/json/json.ts';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { describeObject } from '../../../report.ts';
+import { portablePath } from '../../../repository/files/root.ts';
+import { deliveryFailedRule } from '../../rules/installation/deliveries.ts';
+import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.ts';
+import { problemOf, type RuleProblem } from '../../rules/rule.ts';
+import { splitComplaints, withoutValues } from '../../rules/shared/complaints.ts';
+import type { Trial } from '../../trial/trial.ts';
+import { recordPulledCharts } from '../helm.ts';
+import { deleteObjects, resultOf } from '../manifests.ts';
 import {
   toolTextOf,
   type Project,
   type ProjectStep,
   type StepError,
   type StepResult,
-} from '../step.js';
-import { listProblems, recordCoverage } from './coverage.js';
-import type { Delivery, ProjectContext } from '../../../repository/model/delivery.js';
-import type { Outcome } from './reconcile/apply-objects.js';
+} from '../step.ts';
+import { listProblems, recordCoverage } from './coverage.ts';
+import type { Delivery, ProjectContext } from '../../../repository/model/delivery.ts';
+import type { Outcome } from './reconcile/apply-objects.ts';
 import {
   collectDeliveries,
   gitOpsKindOf,
-} from '../../../repository/clusters/collect-deliveries.js';
-import { targetOfObject } from './reconcile/delivery-graph.js';
-import type { Attempted } from './reconcile/delivery-state.js';
-import { Inventories } from './reconcile/inventories.js';
-import { Reconciliation, type Reconciled } from './reconcile/reconciliation.js';
-import { errorsOf, previewRelease, uninstallReleases } from './reconcile/releases.js';
-import { createGitOpsContext, type GitOpsContext } from './trial-context.js';
+} from '../../../repository/clusters/collect-deliveries.ts';
+import { targetOfObject } from './reconcile/delivery-graph.ts';
+import type { Attempted } from './reconcile/delivery-state.ts';
+import { Inventories } from './reconcile/inventories.ts';
+import { Reconciliation, type Reconciled } from './reconcile/reconciliation.ts';
+import { errorsOf, previewRelease, uninstallReleases } from './reconcile/releases.ts';
+import { createGitOpsContext, type GitOpsContext } from './trial-context.ts';
 import {
   hasSameDigest,
   isUntouched,
   listUncheckedChanges,
   type DeliveredVersion,
-} from './unchecked-changes.js';
-import { listUnsubstituted, requireSameSubstitutes } from './variable-changes.js';
+} from './unchecked-changes.ts';
+import { listUnsubstituted, requireSameSubstitutes } from './variable-changes.ts';
 
 /** One version of a project, without what its Flux and Argo CD objects deliver. */
 export interface ProjectVersion {

@@ -2,27 +2,27 @@
 // which may not be fetched. It is built like the source of an Argo CD Application, so a missing part
 // leaves out only its own objects.
 import { realpathSync } from 'node:fs';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { UsageError } from '../../../../runtime/options/flag-parser.js';
-import { hideUrlSecrets } from '../../../../runtime/text/sanitize.js';
-import { describeObject } from '../../../report.js';
-import { capabilitiesOf } from '../../../repository/helm/api-versions.js';
-import { toSource, type Rendering } from '../../../repository/model/rendering.js';
-import type { TrySettings } from '../../input/options.js';
-import { locationOf } from '../../../repository/helm/project-inputs.js';
-import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
-import type { KustomizationFile } from '../../rules/moments.js';
-import type { OmittedPart } from '../../trial/gitops-state.js';
-import type { Trial } from '../../trial/trial.js';
-import { isPartOfSync } from '../../../repository/argo/argo-sync.js';
-import type { RenderContext } from '../../../repository/model/delivery.js';
-import { NotRendered } from '../../../repository/model/not-rendered.js';
-import { describeRemoteBase } from '../../../repository/overlay/build-inputs.js';
-import { renderOverlay } from '../../../repository/overlay/render-overlay.js';
-import { recordPulledCharts } from '../helm.js';
-import { renderedProject } from '../manifests.js';
-import type { Project, ProjectStep } from '../step.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { UsageError } from '../../../../runtime/options/flag-parser.ts';
+import { hideUrlSecrets } from '../../../../runtime/text/sanitize.ts';
+import { describeObject } from '../../../report.ts';
+import { capabilitiesOf } from '../../../repository/helm/api-versions.ts';
+import { toSource, type Rendering } from '../../../repository/model/rendering.ts';
+import type { TrySettings } from '../../input/options.ts';
+import { locationOf } from '../../../repository/helm/project-inputs.ts';
+import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.ts';
+import type { KustomizationFile } from '../../rules/moments.ts';
+import type { OmittedPart } from '../../trial/gitops-state.ts';
+import type { Trial } from '../../trial/trial.ts';
+import { isPartOfSync } from '../../../repository/argo/argo-sync.ts';
+import type { RenderContext } from '../../../repository/model/delivery.ts';
+import { NotRendered } from '../../../repository/model/not-rendered.ts';
+import { describeRemoteBase } from '../../../repository/overlay/build-inputs.ts';
+import { renderOverlay } from '../../../repository/overlay/render-overlay.ts';
+import { recordPulledCharts } from '../helm.ts';
+import { renderedProject } from '../manifests.ts';
+import type { Project, ProjectStep } from '../step.ts';
 
 /**
  * @param downloadAdvice Set if a flag would allow the remote bases to be fetched.

@@ -1,16 +1,16 @@
 // Connects the renderer of deliveries to a trial: its cluster, its settings and its rules.
-import { defaultRelease } from '../../../../apiserver/releases/release.js';
-import { isCrd } from '../../../../client/apply/apply-order.js';
-import { getOrCompute } from '../../../../runtime/collections/collections.js';
-import { findFluxInstallation } from '../../../repository/flux/flux-installation.js';
-import { capabilitiesOfCrd } from '../../../repository/helm/api-versions.js';
+import { defaultRelease } from '../../../../apiserver/releases/release.ts';
+import { isCrd } from '../../../../client/apply/apply-order.ts';
+import { getOrCompute } from '../../../../runtime/collections/collections.ts';
+import { findFluxInstallation } from '../../../repository/flux/flux-installation.ts';
+import { capabilitiesOfCrd } from '../../../repository/helm/api-versions.ts';
 import type {
   DeliveryContext,
   ProjectContext,
   Release,
-} from '../../../repository/model/delivery.js';
-import type { Trial } from '../../trial/trial.js';
-import { HelmRelease, listCapabilities } from '../helm.js';
+} from '../../../repository/model/delivery.ts';
+import type { Trial } from '../../trial/trial.ts';
+import { HelmRelease, listCapabilities } from '../helm.ts';
 
 export interface GitOpsContext extends DeliveryContext {
   /** The current run of `frontdesk try`, with its cluster. */

@@ -1,16 +1,16 @@
 // Compares the deliveries of two versions, and reports each change that the upgrade has not checked.
 // A delivery that the change does not touch gets no finding here, even if it was not rendered.
-import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
-import { hideUrlSecrets } from '../../../../runtime/text/sanitize.js';
-import { hasHiddenValue } from '../../../repository/model/hidden-values.js';
-import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
-import { problemOf, type RuleProblem } from '../../rules/rule.js';
-import { splitComplaints } from '../../rules/shared/complaints.js';
-import { describeAbsence } from '../../../repository/flux/flux-variables.js';
-import type { Delivery } from '../../../repository/model/delivery.js';
-import { Suspended, type NotRendered } from '../../../repository/model/not-rendered.js';
-import type { Reconciled } from './reconcile/reconciliation.js';
+import { getObject } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { equalJson } from '../../../../apiserver/apimachinery/json/json.ts';
+import { hideUrlSecrets } from '../../../../runtime/text/sanitize.ts';
+import { hasHiddenValue } from '../../../repository/model/hidden-values.ts';
+import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.ts';
+import { problemOf, type RuleProblem } from '../../rules/rule.ts';
+import { splitComplaints } from '../../rules/shared/complaints.ts';
+import { describeAbsence } from '../../../repository/flux/flux-variables.ts';
+import type { Delivery } from '../../../repository/model/delivery.ts';
+import { Suspended, type NotRendered } from '../../../repository/model/not-rendered.ts';
+import type { Reconciled } from './reconcile/reconciliation.ts';
 
 /** The deliveries of one version, and what has become of them. */
 export interface DeliveredVersion {

@@ -1,16 +1,16 @@
 // Compares the `postBuild` variables of two versions of a project.
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import { append } from '../../../../runtime/collections/collections.js';
+import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.ts';
+import { append } from '../../../../runtime/collections/collections.ts';
 import {
   describeAbsence,
   isDisabledFor,
   labelOf,
-} from '../../../repository/flux/flux-variables.js';
-import type { Delivery, DeliveryContent, VariableUse } from '../../../repository/model/delivery.js';
-import { NotRendered } from '../../../repository/model/not-rendered.js';
-import { toSource } from '../../../repository/model/rendering.js';
-import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.js';
-import { problemOf, type RuleProblem } from '../../rules/rule.js';
+} from '../../../repository/flux/flux-variables.ts';
+import type { Delivery, DeliveryContent, VariableUse } from '../../../repository/model/delivery.ts';
+import { NotRendered } from '../../../repository/model/not-rendered.ts';
+import { toSource } from '../../../repository/model/rendering.ts';
+import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.ts';
+import { problemOf, type RuleProblem } from '../../rules/rule.ts';
 
 /**
  * An upgrade is meaningful only if both versions have the same substitutes.

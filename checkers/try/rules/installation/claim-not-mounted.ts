@@ -1,12 +1,12 @@
 // A Pod has a persistent volume that none of its containers mounts. The claim binds and the Pod
 // starts, but the data goes to the container's own file system, and is lost with it.
 // https://kubernetes.io/docs/concepts/storage/persistent-volumes/#claims-as-volumes
-import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { allContainersOf } from '../../snapshot/pods.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
+import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.ts';
+import { allContainersOf } from '../../snapshot/pods.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 interface Facts {
   /** An annotation of the Pod that names the volume, such as `sidecar.istio.io/userVolumeMount`. */

@@ -1,5 +1,5 @@
 // The rules for objects that need an API which the user's cluster may lack.
-import type { Rule } from '../rule.js';
+import type { Rule } from '../rule.ts';
 
 /** prerequisites/ reports it. */
 export const unknownKindRule: Rule<{

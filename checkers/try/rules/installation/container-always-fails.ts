@@ -2,14 +2,14 @@
 // schedule. An example is `sleep 5; exit 1` in a Deployment. The simulated kubelet derives a plan
 // for each container from its spec and from --pod-behavior-file, and this rule reads that plan
 // without waiting for it.
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { planPod, restartPolicyOf } from '../../../../simulation/behaviors/plan.js';
-import { stableRunMs } from '../../../../simulation/kubelet/container.js';
-import { podOf } from '../../snapshot/pods.js';
-import type { ClusterState } from '../../snapshot/readiness.js';
-import { nameOf } from '../../snapshot/snapshot.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { planPod, restartPolicyOf } from '../../../../simulation/behaviors/plan.ts';
+import { stableRunMs } from '../../../../simulation/kubelet/container.ts';
+import { podOf } from '../../snapshot/pods.ts';
+import type { ClusterState } from '../../snapshot/readiness.ts';
+import { nameOf } from '../../snapshot/snapshot.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 export const containerAlwaysFailsRule: Rule = {
   name: 'container-always-fails',

@@ -1,21 +1,21 @@
 // Mistakes in a Pod spec that the API server accepts, and that fail only on the Node, such as
 // `memory: 512m` or `command: ["sh -c ls"]`. The imported `check*` functions are the simulated
 // kubelet's, and return an error or undefined.
-import { safeSysctlsOf } from '../../../../apiserver/admission/plugins/pod-security/baseline.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import type { Container } from '../../../../simulation/behaviors/container-plan.js';
-import { environmentOf } from '../../../../simulation/behaviors/environment.js';
+import { safeSysctlsOf } from '../../../../apiserver/admission/plugins/pod-security/baseline.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import type { Container } from '../../../../simulation/behaviors/container-plan.ts';
+import { environmentOf } from '../../../../simulation/behaviors/environment.ts';
 import {
   checkCommand,
   checkConfig,
   checkImage,
   checkSandbox,
   checkStart,
-} from '../../../../simulation/behaviors/spec-rules.js';
-import { allContainersOf, handlersOf } from '../../snapshot/pods.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+} from '../../../../simulation/behaviors/spec-rules.ts';
+import { allContainersOf, handlersOf } from '../../snapshot/pods.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 export const containerCannotStartRule: Rule = {
   name: 'container-cannot-start',

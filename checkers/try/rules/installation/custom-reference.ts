@@ -8,21 +8,21 @@ import {
   getObjects,
   getOptionalString,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
 import {
   parseApiVersion,
   type JsonObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import { objectsInSpec, type CustomReference } from '../../../live/known-projects.js';
-import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule, Target } from '../rule.js';
-import { absenceAssumptions, findFluxInstance, fluxKinds } from '../shared/absence-assumptions.js';
-import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absence.js';
-import { customReferencesOf } from '../shared/list-references.js';
-import { checkMonitor } from '../shared/monitors.js';
-import { checkKeys, checkTarget, resolveReferences } from '../shared/references.js';
-import { correctTypo, findNameToSuggest, suggest } from '../../../suggest-name.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import { objectsInSpec, type CustomReference } from '../../../live/known-projects.ts';
+import { labelOf, type AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule, Target } from '../rule.ts';
+import { absenceAssumptions, findFluxInstance, fluxKinds } from '../shared/absence-assumptions.ts';
+import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absence.ts';
+import { customReferencesOf } from '../shared/list-references.ts';
+import { checkMonitor } from '../shared/monitors.ts';
+import { checkKeys, checkTarget, resolveReferences } from '../shared/references.ts';
+import { correctTypo, findNameToSuggest, suggest } from '../../../suggest-name.ts';
 
 export const customReferenceRule: Rule<AbsenceFacts> = {
   name: 'custom-reference',

@@ -1,5 +1,5 @@
 // The rules about how Flux and Argo CD deliver a repository. installers/gitops/ reports them.
-import type { Rule } from '../rule.js';
+import type { Rule } from '../rule.ts';
 
 /** https://fluxcd.io/flux/components/kustomize/kustomizations/#dependencies */
 export const impossibleOrderRule: Rule = {

@@ -1,10 +1,10 @@
 // Helm waits until a hook's Job or Pod has succeeded, and fails otherwise. For example, a
 // pre-install hook never starts if it needs a Secret that the chart creates only afterwards.
 // https://helm.sh/docs/topics/charts_hooks/
-import { nameOf, type Snapshot } from '../../snapshot/snapshot.js';
-import { findUnfinishedHooks } from '../../snapshot/waiting-for.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import { nameOf, type Snapshot } from '../../snapshot/snapshot.ts';
+import { findUnfinishedHooks } from '../../snapshot/waiting-for.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 export const hookFailedRule: Rule = {
   name: 'hook-failed',

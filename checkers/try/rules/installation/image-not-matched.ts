@@ -1,11 +1,11 @@
 // An entry of a kustomization's `images` matches no container, so its new name or tag has no
 // effect, and kustomize does not say so.
-import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { findUnappliedImages, imageNameOf } from '../../../repository/kustomize/image-entries.js';
-import { podSpecOfManifest } from '../../snapshot/pods.js';
-import type { KustomizationFile, RenderedKustomization } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { suggest } from '../../../suggest-name.js';
+import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { findUnappliedImages, imageNameOf } from '../../../repository/kustomize/image-entries.ts';
+import { podSpecOfManifest } from '../../snapshot/pods.ts';
+import type { KustomizationFile, RenderedKustomization } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { suggest } from '../../../suggest-name.ts';
 
 interface Facts {
   /** Whether the entry is in a base or a component, which other overlays may use. */

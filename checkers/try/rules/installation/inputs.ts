@@ -1,16 +1,16 @@
 // The rules about the files and the command that `try` was given, as opposed to the resulting
 // objects.
-import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
+import { equalJson } from '../../../../apiserver/apimachinery/json/json.ts';
 import {
   parseApiVersion,
   type KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { isTooLargeForClientSideApply } from '../../../../client/apply/apply-object.js';
-import { workloadKinds } from '../../snapshot/pods.js';
-import { isVisibleIn, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Moments } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.ts';
+import { isTooLargeForClientSideApply } from '../../../../client/apply/apply-object.ts';
+import { workloadKinds } from '../../snapshot/pods.ts';
+import { isVisibleIn, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { Moments } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 export const duplicateObjectRule: Rule = {
   name: 'duplicate-object',

@@ -1,7 +1,7 @@
 // A pattern in the annotation `frontdesk.test/ignore` is malformed or names an unknown rule. That
 // is only a warning, because a later release may know the rule.
-import type { Rule } from '../rule.js';
-import { readIgnoreAnnotation } from '../shared/ignore-annotation.js';
+import type { Rule } from '../rule.ts';
+import { readIgnoreAnnotation } from '../shared/ignore-annotation.ts';
 
 export const invalidIgnoreRule: Rule = {
   name: 'invalid-ignore',

@@ -8,15 +8,15 @@ import {
   getObjects,
   getString,
   getStringMap,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import { nameOf } from '../../snapshot/snapshot.js';
-import { Subject } from '../../snapshot/subject.js';
-import type { KustomizationFile, Moments } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { formatLabels, type Labels } from '../shared/labels.js';
-import { peersOf, selectPods } from '../shared/pod-selectors.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { nameOf } from '../../snapshot/snapshot.ts';
+import { Subject } from '../../snapshot/subject.ts';
+import type { KustomizationFile, Moments } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { formatLabels, type Labels } from '../shared/labels.ts';
+import { peersOf, selectPods } from '../shared/pod-selectors.ts';
 
 export const labelInPeerSelectorRule: Rule = {
   name: 'label-in-peer-selector',

@@ -6,15 +6,15 @@ import {
   getObject,
   getObjects,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { allContainersOf } from '../../snapshot/pods.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { dataKeysOf, isInSubPath } from '../shared/config-uses.js';
-import { predictKeys } from '../shared/creators.js';
-import { checkKeys, resolveReferences } from '../shared/references.js';
-import { suggest } from '../../../suggest-name.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { allContainersOf } from '../../snapshot/pods.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { dataKeysOf, isInSubPath } from '../shared/config-uses.ts';
+import { predictKeys } from '../shared/creators.ts';
+import { checkKeys, resolveReferences } from '../shared/references.ts';
+import { suggest } from '../../../suggest-name.ts';
 
 export const missingKeyRule: Rule = {
   name: 'missing-key',

@@ -5,24 +5,24 @@ import {
   getObject,
   getObjects,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { knownProjects } from '../../../live/known-projects.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { unknownValue, type AbsenceFacts } from '../shared/absence.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { knownProjects } from '../../../live/known-projects.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { unknownValue, type AbsenceFacts } from '../shared/absence.ts';
 import {
   absenceAssumptions,
   clusterProvides,
   objectAlreadyExists,
   originAssumptions,
   unrenderedSourceProvides,
-} from '../shared/absence-assumptions.js';
-import { candidateNames } from '../shared/explain-absence.js';
-import { listReferences, type Reference } from '../shared/list-references.js';
-import { checkTarget, resolveReferences } from '../shared/references.js';
-import { isGoverningServiceUsed } from '../shared/signs-of-use.js';
-import { correctTypo, findNameToSuggest } from '../../../suggest-name.js';
+} from '../shared/absence-assumptions.ts';
+import { candidateNames } from '../shared/explain-absence.ts';
+import { listReferences, type Reference } from '../shared/list-references.ts';
+import { checkTarget, resolveReferences } from '../shared/references.ts';
+import { isGoverningServiceUsed } from '../shared/signs-of-use.ts';
+import { correctTypo, findNameToSuggest } from '../../../suggest-name.ts';
 
 export const missingSecretRule: Rule<AbsenceFacts> = {
   name: 'missing-secret',

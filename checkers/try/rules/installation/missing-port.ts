@@ -1,13 +1,13 @@
 // An object names a port that a Service, the selected Pods or its own container lacks.
-import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { allContainersOf, declaredPortsOf, handlersOf } from '../../snapshot/pods.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { selectPods } from '../shared/pod-selectors.js';
-import { checkServicePort, resolveReferences } from '../shared/references.js';
-import { suggest } from '../../../suggest-name.js';
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { allContainersOf, declaredPortsOf, handlersOf } from '../../snapshot/pods.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { selectPods } from '../shared/pod-selectors.ts';
+import { checkServicePort, resolveReferences } from '../shared/references.ts';
+import { suggest } from '../../../suggest-name.ts';
 
 export const missingPortRule: Rule = {
   name: 'missing-port',

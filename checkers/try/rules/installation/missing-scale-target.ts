@@ -1,15 +1,15 @@
 // A HorizontalPodAutoscaler names a workload or a container that does not exist.
 // https://kubernetes.io/docs/concepts/workloads/autoscaling/horizontal-pod-autoscale/
-import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { apiVersionOf, parseApiVersion } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Objects } from '../../../../apiserver/kinds/objects.js';
-import { hasPodTemplate } from '../../snapshot/pods.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { objectAlreadyExists, unrenderedSourceProvides } from '../shared/absence-assumptions.js';
-import type { AbsenceFacts } from '../shared/absence.js';
-import { suggest } from '../../../suggest-name.js';
+import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { apiVersionOf, parseApiVersion } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Objects } from '../../../../apiserver/kinds/objects.ts';
+import { hasPodTemplate } from '../../snapshot/pods.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { objectAlreadyExists, unrenderedSourceProvides } from '../shared/absence-assumptions.ts';
+import type { AbsenceFacts } from '../shared/absence.ts';
+import { suggest } from '../../../suggest-name.ts';
 
 export const missingScaleTargetRule: Rule<AbsenceFacts> = {
   name: 'missing-scale-target',

@@ -2,13 +2,13 @@
 // the default of Flux, Helm runs those hooks only once the workloads are ready, so each waits for
 // the other. `try` runs Helm without `--wait`, and finds this from the references.
 // https://helm.sh/docs/topics/charts_hooks/#hooks-and-the-release-lifecycle
-import { getOptionalInt } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { hookEventsOf, releaseOf } from '../../snapshot/helm.js';
-import { labelOf, type Entry } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { findCreatingWorkloads, predictObjects } from '../shared/creators.js';
-import { isNeededByPod, resolveReferences, type ResolvedReference } from '../shared/references.js';
+import { getOptionalInt } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { hookEventsOf, releaseOf } from '../../snapshot/helm.ts';
+import { labelOf, type Entry } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { findCreatingWorkloads, predictObjects } from '../shared/creators.ts';
+import { isNeededByPod, resolveReferences, type ResolvedReference } from '../shared/references.ts';
 
 export const needsPostInstallHookRule: Rule = {
   name: 'needs-post-install-hook',

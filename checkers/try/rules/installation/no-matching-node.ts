@@ -2,17 +2,17 @@
 // Linux`, a topology key, or the resource requests of a CronJob. prerequisites/ also reports the
 // Nodes and labels that it adds.
 // https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import type { Node, Pod } from '../../../../apiserver/kinds/objects.js';
-import { matchesNodeAffinity } from '../../../../controllers/framework/reconcile/node-matching.js';
-import { allocatableOf, desiredRequestsOf } from '../../../../simulation/resources.js';
-import { affinityTermsOf } from '../../snapshot/pods.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { unknownValue, type AbsenceFacts } from '../shared/absence.js';
-import { clusterProvides } from '../shared/absence-assumptions.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { Node, Pod } from '../../../../apiserver/kinds/objects.ts';
+import { matchesNodeAffinity } from '../../../../controllers/framework/reconcile/node-matching.ts';
+import { allocatableOf, desiredRequestsOf } from '../../../../simulation/resources.ts';
+import { affinityTermsOf } from '../../snapshot/pods.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { unknownValue, type AbsenceFacts } from '../shared/absence.ts';
+import { clusterProvides } from '../shared/absence-assumptions.ts';
 import {
   correctLabelKey,
   describeDifference,
@@ -20,7 +20,7 @@ import {
   formatLabels,
   labelKeysOf,
   type Labels,
-} from '../shared/labels.js';
+} from '../shared/labels.ts';
 
 interface Facts extends AbsenceFacts {
   /** Whether the Pod would fit a Node with another operating system or architecture. */

@@ -1,10 +1,10 @@
 // Admission would reject the Pods of a CronJob, as Pod Security or a quota may. `try` does not wait
 // for the schedule, but creates the Pod in a dry run.
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { resolveReferences } from '../shared/references.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { resolveReferences } from '../shared/references.ts';
 
 interface Facts {
   /** Whether the cause is a server error or an exceeded quota. */

@@ -5,13 +5,13 @@ import {
   getObject,
   getObjects,
   getStrings,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
 import type { CoreV1, NetworkingV1 } from '../../../../schemas/built-in-types.js';
-import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
+import { labelOf, type AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
 import {
   backendsOf,
   findDeclaredPort,
@@ -19,8 +19,8 @@ import {
   numberedPortsOf,
   targetOf,
   type Port,
-} from '../shared/ports.js';
-import { isPortUsed } from '../shared/signs-of-use.js';
+} from '../shared/ports.ts';
+import { isPortUsed } from '../shared/signs-of-use.ts';
 
 interface Facts {
   readonly subject: Subject;

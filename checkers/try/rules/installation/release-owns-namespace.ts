@@ -1,8 +1,8 @@
 // A chart has a Namespace among its templates. Helm deletes it with the release, and Kubernetes
 // then deletes everything in it, including what other releases or people have put there.
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource
-import { isKeptByHelm, releaseOf } from '../../snapshot/helm.js';
-import type { Rule } from '../rule.js';
+import { isKeptByHelm, releaseOf } from '../../snapshot/helm.ts';
+import type { Rule } from '../rule.ts';
 
 export const releaseOwnsNamespaceRule: Rule = {
   name: 'release-owns-namespace',

@@ -1,13 +1,13 @@
 // An RBAC rule names a resource in the wrong group, such as `deployments` in the core group, or
 // misspells it. The server accepts any name, because the resource may be added later.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/#referring-to-resources
-import { getObjects, getStrings } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../../../apiserver/kinds/resource.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { correctTypo } from '../../../suggest-name.js';
+import { getObjects, getStrings } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Resource } from '../../../../apiserver/kinds/resource.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { correctTypo } from '../../../suggest-name.ts';
 
 interface Facts {
   /** Whether the RBAC rule was right in an old release of Kubernetes. */

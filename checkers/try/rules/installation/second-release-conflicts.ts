@@ -2,11 +2,11 @@
 // object, such as a ClusterRole whose name lacks the namespace. Helm then refuses the second one.
 // The check compares the names that the objects got in the first and in the second installation.
 // https://helm.sh/docs/chart_best_practices/rbac/
-import { releaseOf } from '../../snapshot/helm.js';
-import { listObjects, nameOf, type Entry } from '../../snapshot/snapshot.js';
-import type { Moments } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import type { Renaming } from '../shared/renaming.js';
+import { releaseOf } from '../../snapshot/helm.ts';
+import { listObjects, nameOf, type Entry } from '../../snapshot/snapshot.ts';
+import type { Moments } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import type { Renaming } from '../shared/renaming.ts';
 
 export const secondReleaseConflictsRule: Rule = {
   name: 'second-release-conflicts',

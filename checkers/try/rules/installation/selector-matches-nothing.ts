@@ -8,18 +8,18 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { affinityTermsOf } from '../../snapshot/pods.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absence.js';
-import { absenceAssumptions } from '../shared/absence-assumptions.js';
-import { findNearMiss, labelKeysOf } from '../shared/labels.js';
-import { describeOwnerOf, peersOf, selectPods, type PodSelector } from '../shared/pod-selectors.js';
-import { correctTypo } from '../../../suggest-name.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { affinityTermsOf } from '../../snapshot/pods.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absence.ts';
+import { absenceAssumptions } from '../shared/absence-assumptions.ts';
+import { findNearMiss, labelKeysOf } from '../shared/labels.ts';
+import { describeOwnerOf, peersOf, selectPods, type PodSelector } from '../shared/pod-selectors.ts';
+import { correctTypo } from '../../../suggest-name.ts';
 
 export const selectorMatchesNothingRule: Rule<AbsenceFacts> = {
   name: 'selector-matches-nothing',

@@ -1,11 +1,11 @@
 // The server has accepted a write, but with a Warning header, as for a duplicate environment
 // variable.
 // https://kubernetes.io/blog/2020/09/03/warnings/
-import { append } from '../../../../runtime/collections/collections.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { withoutValues } from '../shared/complaints.js';
+import { append } from '../../../../runtime/collections/collections.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { withoutValues } from '../shared/complaints.ts';
 
 interface Facts {
   readonly isDeprecation: boolean;

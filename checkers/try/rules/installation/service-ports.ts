@@ -1,16 +1,16 @@
 // Two rules for a Service that sends traffic to Pods that do not declare its port. A container may
 // listen on a port without declaring it, so many of their problems are only notes.
-import { declaredPortsOf } from '../../snapshot/pods.js';
-import { labelOf } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
+import { declaredPortsOf } from '../../snapshot/pods.ts';
+import { labelOf } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
 import {
   backendsOf,
   findDeclaredPort,
   formatPorts,
   numberedPortsOf,
   targetOf,
-} from '../shared/ports.js';
+} from '../shared/ports.ts';
 
 interface Facts {
   /** Whether the Pods may run the same server as those that declare the port. */

@@ -1,6 +1,6 @@
 // The rules for an error of the installer that occurs only in a side installation.
 // side-installations/ reports them.
-import type { Rule } from '../rule.js';
+import type { Rule } from '../rule.ts';
 
 export const secondInstallationFailsRule: Rule = {
   name: 'second-installation-fails',

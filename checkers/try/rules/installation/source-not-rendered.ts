@@ -1,7 +1,7 @@
 // A Flux or Argo CD object delivers something that `try` could not render, and so did not check.
-import { workloadKinds } from '../../snapshot/pods.js';
-import type { Entry } from '../../snapshot/snapshot.js';
-import type { Rule } from '../rule.js';
+import { workloadKinds } from '../../snapshot/pods.ts';
+import type { Entry } from '../../snapshot/snapshot.ts';
+import type { Rule } from '../rule.ts';
 
 /** Every repository that `flux bootstrap` has set up has the Deployments of Flux itself. */
 const isPartOfFlux = ({ object }: Entry): boolean =>

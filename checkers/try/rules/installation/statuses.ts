@@ -1,7 +1,7 @@
 // The rules that read a status: a workload that is not ready, as in `0/1 ready; Unschedulable: …`,
 // one that failed before it was deleted, and a CRD that is never established.
-import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { namesConflictOf } from '../../../../client/apply/apply-order.js';
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { namesConflictOf } from '../../../../client/apply/apply-order.ts';
 import {
   conditionsOf,
   describeReadiness,
@@ -9,12 +9,12 @@ import {
   hasFailed,
   Workloads,
   type ClusterState,
-} from '../../snapshot/readiness.js';
-import { nameOf, type Entry } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Readiness } from '../../types.js';
-import type { Moments } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+} from '../../snapshot/readiness.ts';
+import { nameOf, type Entry } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Readiness } from '../../types.ts';
+import type { Moments } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 const maxNamePrefixLength = 40;
 

@@ -1,16 +1,16 @@
 // With --pod-behavior-file, the user describes how some containers behave, for example that those
 // with a certain image crash. If one of those behavior rules applies to no container, the run has
 // not simulated what the user asked for.
-import { validateDns1123Label } from '../../../../apiserver/apimachinery/validation/names.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import type { Rule as BehaviorRule } from '../../../../simulation/behaviors/parse.js';
-import { matchesRule } from '../../../../simulation/behaviors/plan.js';
-import { allContainersOf, podOf } from '../../snapshot/pods.js';
-import type { Snapshot } from '../../snapshot/snapshot.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { formatLabels } from '../shared/labels.js';
-import { suggest } from '../../../suggest-name.js';
+import { validateDns1123Label } from '../../../../apiserver/apimachinery/validation/names.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import type { Rule as BehaviorRule } from '../../../../simulation/behaviors/parse.ts';
+import { matchesRule } from '../../../../simulation/behaviors/plan.ts';
+import { allContainersOf, podOf } from '../../snapshot/pods.ts';
+import type { Snapshot } from '../../snapshot/snapshot.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { formatLabels } from '../shared/labels.ts';
+import { suggest } from '../../../suggest-name.ts';
 
 export const unusedBehaviorRule: Rule = {
   name: 'unused-behavior-rule',

@@ -2,12 +2,12 @@
 // it as typed. For example, `URL=http://$(HOST)` must come after `HOST`. installers/gitops/ also
 // reports an undefined variable of Flux.
 // https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/
-import type { Container } from '../../../../simulation/behaviors/container-plan.js';
-import { allContainersOf } from '../../snapshot/pods.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { dataKeysOf } from '../shared/config-uses.js';
-import { correctTypo } from '../../../suggest-name.js';
+import type { Container } from '../../../../simulation/behaviors/container-plan.ts';
+import { allContainersOf } from '../../snapshot/pods.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { dataKeysOf } from '../shared/config-uses.ts';
+import { correctTypo } from '../../../suggest-name.ts';
 
 interface Facts {
   /** Whether nothing suggests a mistake, or a missing source of `envFrom` may define the variable. */

@@ -1,11 +1,11 @@
 // A ReadWriteOnce claim is needed by Pods on several Nodes.
-import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { isPodFinished, type Pod } from '../../../../apiserver/kinds/objects.js';
-import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { labelOf } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { isSingleNodeClaim } from '../shared/volumes.js';
+import { getInt } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { isPodFinished, type Pod } from '../../../../apiserver/kinds/objects.ts';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.ts';
+import { labelOf } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { isSingleNodeClaim } from '../shared/volumes.ts';
 
 export const volumeMultiAttachRule: Rule = {
   name: 'volume-multi-attach',

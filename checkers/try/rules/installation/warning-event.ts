@@ -1,18 +1,18 @@
 // A controller has reported a problem in a Warning Event, and it still applies. For example,
 // `ProvisioningFailed` counts only while its claim is not bound.
-import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { append } from '../../../../runtime/collections/collections.js';
-import { conditionsOf } from '../../snapshot/readiness.js';
+import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { append } from '../../../../runtime/collections/collections.ts';
+import { conditionsOf } from '../../snapshot/readiness.ts';
 import {
   labelOf,
   nameOf,
   type AnyObject,
   type Entry,
   type Snapshot,
-} from '../../snapshot/snapshot.js';
-import { Subject } from '../../snapshot/subject.js';
-import type { Problem, Rule } from '../rule.js';
-import { findScaleTarget, measuresWithoutRequests } from './missing-scale-target.js';
+} from '../../snapshot/snapshot.ts';
+import { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { findScaleTarget, measuresWithoutRequests } from './missing-scale-target.ts';
 
 interface Facts {
   /** Whether the Event is about an autoscaler's metric, which another cluster may serve. */

@@ -8,25 +8,25 @@ import {
   isAdmissionConfigResource,
   matchedResource,
   parseMatchCriteria,
-} from '../../../../apiserver/admission/matching.js';
+} from '../../../../apiserver/admission/matching.ts';
 import {
   getObject,
   getObjects,
   getOptionalString,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
 import {
   labelSelectorFrom,
   parseLabelSelector,
-} from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
-import { objectsInSpec } from '../../../live/known-projects.js';
-import type { RecordedRequest } from '../../../live/recorder.js';
-import { isRead, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { RunContext } from '../moments.js';
-import type { Problem, Rule, RuleAssumption } from '../rule.js';
+} from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.ts';
+import { objectsInSpec } from '../../../live/known-projects.ts';
+import type { RecordedRequest } from '../../../live/recorder.ts';
+import { isRead, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { RunContext } from '../moments.ts';
+import type { Problem, Rule, RuleAssumption } from '../rule.ts';
 
 interface Facts {
   readonly hasMatchConditions: boolean;

@@ -1,12 +1,12 @@
 // Two rules for an upgrade that changes a value that a Pod depends on. Their messages never show
 // values.
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#automatically-roll-deployments
-import { getString, getStringMap } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { knownProjects } from '../../../live/known-projects.js';
-import { describeObject } from '../../../report.js';
-import { runningPods } from '../../snapshot/pods.js';
-import { readinessOf } from '../../snapshot/readiness.js';
+import { getString, getStringMap } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.ts';
+import { knownProjects } from '../../../live/known-projects.ts';
+import { describeObject } from '../../../report.ts';
+import { runningPods } from '../../snapshot/pods.ts';
+import { readinessOf } from '../../snapshot/readiness.ts';
 import {
   isLive,
   isReleaseRecord,
@@ -16,10 +16,10 @@ import {
   type AnyObject,
   type Entry,
   type Snapshot,
-} from '../../snapshot/snapshot.js';
-import type { Moments } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { configUsesOf, dataOf, type ConfigUse } from '../shared/config-uses.js';
+} from '../../snapshot/snapshot.ts';
+import type { Moments } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { configUsesOf, dataOf, type ConfigUse } from '../shared/config-uses.ts';
 
 interface SecretFacts {
   /** Whether a second, identical upgrade has changed the value again. */

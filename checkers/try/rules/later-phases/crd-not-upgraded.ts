@@ -1,10 +1,10 @@
 // Helm applies the CRDs in a chart's `crds/` only when it installs the chart. A change to one of
 // them, or a new one, never reaches a cluster through `helm upgrade`.
 // https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
-import { groupKindOf, isKind } from '../../../group-kind.js';
-import { isRead } from '../../snapshot/snapshot.js';
-import type { Moments, RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import { groupKindOf, isKind } from '../../../group-kind.ts';
+import { isRead } from '../../snapshot/snapshot.ts';
+import type { Moments, RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 interface Facts {
   /** Whether an object of the new version does not work without the change. */

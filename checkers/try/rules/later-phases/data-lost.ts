@@ -1,14 +1,14 @@
 // An upgrade deletes a CRD or a PersistentVolumeClaim, or leaves a claim that no Pod uses any more,
 // as when it renames a StatefulSet.
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource
-import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { keyFor } from '../../../../apiserver/apimachinery/object-key.js';
-import { controllerOf, type Pod } from '../../../../apiserver/kinds/objects.js';
-import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { livePods, podOf, runningPods } from '../../snapshot/pods.js';
-import { isLive, labelOf, nameOf, type Entry } from '../../snapshot/snapshot.js';
-import type { Upgrade } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import { getInt } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { keyFor } from '../../../../apiserver/apimachinery/object-key.ts';
+import { controllerOf, type Pod } from '../../../../apiserver/kinds/objects.ts';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.ts';
+import { livePods, podOf, runningPods } from '../../snapshot/pods.ts';
+import { isLive, labelOf, nameOf, type Entry } from '../../snapshot/snapshot.ts';
+import type { Upgrade } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 interface Facts {
   /** Whether the claim's workload still exists, with fewer replicas. */

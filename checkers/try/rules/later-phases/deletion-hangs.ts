@@ -1,16 +1,16 @@
 // After the uninstallation, a finalizer keeps a deleted object. For example, a chart removes an
 // operator together with a custom resource that only this operator can finalize.
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/finalizers/
-import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { PolicyRule } from '../../../../apiserver/auth/authorization/authorizer.js';
-import { ruleAllows } from '../../../../apiserver/auth/authorization/rbac/policy-rule.js';
-import { isTerminating, type Pod } from '../../../../apiserver/kinds/objects.js';
-import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { hookEventsOf } from '../../snapshot/helm.js';
-import { livePods, podOf } from '../../snapshot/pods.js';
-import { isLive, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Problem, Rule } from '../rule.js';
-import { rulesOf } from '../shared/permissions.js';
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { PolicyRule } from '../../../../apiserver/auth/authorization/authorizer.ts';
+import { ruleAllows } from '../../../../apiserver/auth/authorization/rbac/policy-rule.ts';
+import { isTerminating, type Pod } from '../../../../apiserver/kinds/objects.ts';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.ts';
+import { hookEventsOf } from '../../snapshot/helm.ts';
+import { livePods, podOf } from '../../snapshot/pods.ts';
+import { isLive, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { rulesOf } from '../shared/permissions.ts';
 
 interface Facts {
   /** Whether the uninstallation has removed nothing that looks like the finalizer's controller. */

@@ -1,13 +1,13 @@
 // The server refuses to evict a Pod, so that a Node drain would hang. The usual cause is a
 // PodDisruptionBudget with `minAvailable: 1` for a single replica.
 // https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
-import { getInt, getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { pluralize } from '../../../../runtime/text/pluralize.js';
-import { labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { RefusedEviction } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import { getInt, getObject } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { pluralize } from '../../../../runtime/text/pluralize.ts';
+import { labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { RefusedEviction } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 export const drainBlockedRule: Rule = {
   name: 'drain-blocked',

@@ -2,11 +2,11 @@
 // drops its Namespace template, so Helm deletes the Namespace, and Kubernetes everything in it.
 // Helm reports a success.
 // https://kubernetes.io/docs/tasks/administer-cluster/namespaces/#deleting-a-namespace
-import { describeObject } from '../../../report.js';
-import { listDeletedNamespaces } from '../../snapshot/changes.js';
-import { isLive, listObjects, nameOf } from '../../snapshot/snapshot.js';
-import type { Upgrade } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import { describeObject } from '../../../report.ts';
+import { listDeletedNamespaces } from '../../snapshot/changes.ts';
+import { isLive, listObjects, nameOf } from '../../snapshot/snapshot.ts';
+import type { Upgrade } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 export const namespaceDeletedRule: Rule = {
   name: 'namespace-deleted',

@@ -1,5 +1,5 @@
 // The git ref to upgrade from does not have the project. cases/ reports it.
-import type { Rule } from '../rule.js';
+import type { Rule } from '../rule.ts';
 
 export const noOldVersionRule: Rule = {
   name: 'no-old-version',

@@ -1,10 +1,10 @@
 // An upgrade deletes an object although the templates and values are the same. For example, Helm
 // deletes a Secret that the chart renders only `if .Release.IsInstall`.
-import { listDeleted } from '../../snapshot/changes.js';
-import { hasSucceeded } from '../../snapshot/readiness.js';
-import { isReleaseRecord, nameOf } from '../../snapshot/snapshot.js';
-import type { Upgrade } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
+import { listDeleted } from '../../snapshot/changes.ts';
+import { hasSucceeded } from '../../snapshot/readiness.ts';
+import { isReleaseRecord, nameOf } from '../../snapshot/snapshot.ts';
+import type { Upgrade } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
 
 export const objectDeletedRule: Rule = {
   name: 'object-deleted',

@@ -1,16 +1,16 @@
 // The rules that explain why the server has rejected a write of an upgrade. For example, a chart
 // that has its version in a Deployment's selector gets `the upgrade changes spec.selector, which
 // cannot change`. Exactly one of them reports each write.
-import type { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { shorten } from '../../../../runtime/text/shorten.js';
-import { isKind } from '../../../group-kind.js';
-import { knownProjects } from '../../../live/known-projects.js';
-import type { RejectedWrite } from '../../snapshot/rejected-writes.js';
-import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
-import type { Moments } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { findChangedFields } from '../shared/changed-fields.js';
+import type { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { shorten } from '../../../../runtime/text/shorten.ts';
+import { isKind } from '../../../group-kind.ts';
+import { knownProjects } from '../../../live/known-projects.ts';
+import type { RejectedWrite } from '../../snapshot/rejected-writes.ts';
+import type { AnyObject, Entry } from '../../snapshot/snapshot.ts';
+import type { Moments } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { findChangedFields } from '../shared/changed-fields.ts';
 
 interface ImmutableFacts {
   readonly stored: AnyObject;

@@ -1,7 +1,7 @@
 // With --reuse-values, the old chart's defaults take the place of the new one's, so a template may
 // read a value that does not exist.
 // https://helm.sh/docs/helm/helm_upgrade/
-import type { Rule } from '../rule.js';
+import type { Rule } from '../rule.ts';
 
 export const reuseValuesFailsRule: Rule = {
   name: 'reuse-values-fails',

@@ -2,14 +2,14 @@
 // that an upgrade has replaced stays as it is. One rule reads that from the annotations, and the
 // other compares the cluster after the phase `rollback` with the old version.
 // https://helm.sh/docs/topics/charts_hooks/#hook-resources-are-not-managed-with-corresponding-releases
-import { keyFor } from '../../../../apiserver/apimachinery/object-key.js';
-import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { hookEventsOf, latestRevisionOf, releaseOf } from '../../snapshot/helm.js';
-import { isLive, nameOf, type Entry } from '../../snapshot/snapshot.js';
-import { Subject } from '../../snapshot/subject.js';
-import type { Moments } from '../moments.js';
-import type { Problem, Rule, RuleAssumption } from '../rule.js';
-import { configUsesOf, dataOf, type ConfigUse } from '../shared/config-uses.js';
+import { keyFor } from '../../../../apiserver/apimachinery/object-key.ts';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.ts';
+import { hookEventsOf, latestRevisionOf, releaseOf } from '../../snapshot/helm.ts';
+import { isLive, nameOf, type Entry } from '../../snapshot/snapshot.ts';
+import { Subject } from '../../snapshot/subject.ts';
+import type { Moments } from '../moments.ts';
+import type { Problem, Rule, RuleAssumption } from '../rule.ts';
+import { configUsesOf, dataOf, type ConfigUse } from '../shared/config-uses.ts';
 
 interface Facts {
   /** Whether the object is a hook's Secret. It often holds credentials, which should stay current. */

@@ -5,16 +5,16 @@
 import {
   getString,
   semanticDeepEqual,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { Objects, Pod } from '../../../../apiserver/kinds/objects.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { Objects, Pod } from '../../../../apiserver/kinds/objects.ts';
 import type { CoreV1 } from '../../../../schemas/built-in-types.js';
-import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { livePods, podOf } from '../../snapshot/pods.js';
-import { describeReadiness } from '../../snapshot/readiness.js';
-import { nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Rollout } from '../moments.js';
-import type { Problem, Rule, RuleAssumption } from '../rule.js';
-import { isSingleNodeClaim } from '../shared/volumes.js';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.ts';
+import { livePods, podOf } from '../../snapshot/pods.ts';
+import { describeReadiness } from '../../snapshot/readiness.ts';
+import { nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { Rollout } from '../moments.ts';
+import type { Problem, Rule, RuleAssumption } from '../rule.ts';
+import { isSingleNodeClaim } from '../shared/volumes.ts';
 
 interface Facts {
   /** Whether the rollout has finished once the run had added a Node. */

@@ -5,12 +5,12 @@ import {
   getObjects,
   getOptionalString,
   getStringMap,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { pluralize } from '../../../../runtime/text/pluralize.js';
-import { isLive, labelOf, nameOf, type AnyObject, type Entry } from '../../snapshot/snapshot.js';
-import type { Rollout, RunContext } from '../moments.js';
-import type { Problem, Rule } from '../rule.js';
-import { formatLabels } from '../shared/labels.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { pluralize } from '../../../../runtime/text/pluralize.ts';
+import { isLive, labelOf, nameOf, type AnyObject, type Entry } from '../../snapshot/snapshot.ts';
+import type { Rollout, RunContext } from '../moments.ts';
+import type { Problem, Rule } from '../rule.ts';
+import { formatLabels } from '../shared/labels.ts';
 
 interface Facts {
   /** Whether each workload of the Service had only one ready Pod before the outage. */

@@ -1,6 +1,6 @@
 // The user has asked for an upgrade from an old version, and all or a part of it could not run.
 // cases/ and installers/gitops/unchecked-changes.ts report it.
-import type { Rule } from '../rule.js';
+import type { Rule } from '../rule.ts';
 
 export const upgradeNotCheckedRule: Rule = {
   name: 'upgrade-not-checked',

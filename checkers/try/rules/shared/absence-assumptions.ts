@@ -1,21 +1,21 @@
 // The assumptions that something which is missing here exists in the user's real cluster. For
 // example, a missing Secret is only a note if a cert-manager Certificate names it, "assuming that"
 // the Certificate's controller creates it.
-import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { describeObject } from '../../../report.js';
-import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Omission } from '../moments.js';
-import type { RuleAssumption } from '../rule.js';
-import type { AbsenceFacts, MissingObject } from './absence.js';
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { describeObject } from '../../../report.ts';
+import { labelOf, type AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Omission } from '../moments.ts';
+import type { RuleAssumption } from '../rule.ts';
+import type { AbsenceFacts, MissingObject } from './absence.ts';
 import {
   findCreatingWorkloads,
   predictObjects,
   wouldProvideObject,
   wouldProvidePods,
-} from './creators.js';
-import { candidateNames } from './explain-absence.js';
+} from './creators.ts';
+import { candidateNames } from './explain-absence.ts';
 import {
   findOperatorInputForObject,
   findOperatorInputForPods,
@@ -24,9 +24,9 @@ import {
   findTemplateOfFuturePods,
   isSystemObject,
   selectsSystemPods,
-} from './likely-origins.js';
-import { hasSignOfMistake, hasUnboundAccount } from './signs-of-mistake.js';
-import { correctTypo, findSimilarName } from '../../../suggest-name.js';
+} from './likely-origins.ts';
+import { hasSignOfMistake, hasUnboundAccount } from './signs-of-mistake.ts';
+import { correctTypo, findSimilarName } from '../../../suggest-name.ts';
 
 export const clusterProvides: RuleAssumption<AbsenceFacts> = {
   name: 'cluster-provides',

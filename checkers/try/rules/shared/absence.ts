@@ -1,9 +1,9 @@
 // The facts about something that an object needs and that the cluster lacks: another object, Pods
 // with certain labels, or a value such as a Node label. Many rules report such an absence, and
 // share the assumptions of absence-assumptions.ts.
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Target } from '../rule.js';
-import type { Labels } from './labels.js';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Target } from '../rule.ts';
+import type { Labels } from './labels.ts';
 
 export interface AbsenceFacts {
   /** Undefined if the problem is certainly a mistake, as a missing key of an existing Secret is. */

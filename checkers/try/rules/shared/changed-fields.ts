@@ -8,14 +8,14 @@ import {
   getString,
   isSet,
   quantitiesEqual,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import type { RecordedRequest } from '../../../live/recorder.js';
-import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { RecordedRequest } from '../../../live/recorder.ts';
+import type { AnyObject, Entry } from '../../snapshot/snapshot.ts';
 
 /** The fields of `spec` that can change, for the kinds whose error does not name the field. */
 const mutableFields: Readonly<Record<string, readonly string[]>> = {

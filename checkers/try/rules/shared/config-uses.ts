@@ -6,12 +6,12 @@ import {
   getOptionalString,
   getString,
   getStringMap,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import type { Container } from '../../../../simulation/behaviors/container-plan.js';
-import { allContainersOf } from '../../snapshot/pods.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { isJsonObject, type JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import type { Container } from '../../../../simulation/behaviors/container-plan.ts';
+import { allContainersOf } from '../../snapshot/pods.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
 
 export interface ConfigUse {
   readonly kind: 'ConfigMap' | 'Secret';

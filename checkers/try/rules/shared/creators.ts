@@ -5,25 +5,25 @@
 //   findCreatingWorkloads  A workload of the project, such as a Job that may create Secrets.
 //   predictObjects         A well-known controller, such as cert-manager for a Certificate.
 //   findOperatorInput      An unknown operator, such as one that creates `db-app` for Cluster `db`.
-import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import type { Container } from '../../../../simulation/behaviors/container-plan.js';
-import { requiredReferences } from '../../../../simulation/kubelet/references.js';
-import { groupKindOf } from '../../../group-kind.js';
-import { knownProjects } from '../../../live/known-projects.js';
+import { getObject } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import type { Container } from '../../../../simulation/behaviors/container-plan.ts';
+import { requiredReferences } from '../../../../simulation/kubelet/references.ts';
+import { groupKindOf } from '../../../group-kind.ts';
+import { knownProjects } from '../../../live/known-projects.ts';
 import {
   allContainersOf,
   hasPodTemplate,
   podLabelsOfManifest,
   podOf,
   textsOf,
-} from '../../snapshot/pods.js';
-import { isVisibleIn, labelOf, type AnyObject, type Entry } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Target } from '../rule.js';
-import { compareLabels, type Labels } from './labels.js';
-import { allowsVerb, rulesOf } from './permissions.js';
+} from '../../snapshot/pods.ts';
+import { isVisibleIn, labelOf, type AnyObject, type Entry } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Target } from '../rule.ts';
+import { compareLabels, type Labels } from './labels.ts';
+import { allowsVerb, rulesOf } from './permissions.ts';
 
 /** One of the user's workloads that may create a Secret or ConfigMap. */
 interface CreatingWorkload {

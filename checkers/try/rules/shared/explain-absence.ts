@@ -1,13 +1,13 @@
 // Finds the likeliest reason why an object that a manifest refers to is missing. Each reason is a
 // suffix for the finding's message, as in `secret "db" not found (volume config); it is in
 // namespace default`.
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
-import { closestTo } from '../../../../runtime/text/suggest.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Target } from '../rule.js';
-import { findCreatingWorkloads, predictObjects } from './creators.js';
-import { findNameToSuggest, findSimilarName, suggest } from '../../../suggest-name.js';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.ts';
+import { closestTo } from '../../../../runtime/text/suggest.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Target } from '../rule.ts';
+import { findCreatingWorkloads, predictObjects } from './creators.ts';
+import { findNameToSuggest, findSimilarName, suggest } from '../../../suggest-name.ts';
 
 /** Returns the first reason that fits, or an empty string if none does. */
 export function explainAbsence(subject: Subject, target: Target): string {

@@ -1,7 +1,7 @@
 // Downgrades a problem that quotes the substitute of an unknown value.
-import { hasHiddenValue } from '../../../repository/model/hidden-values.js';
-import type { RuleAssumption, RuleProblem } from '../rule.js';
-import { splitComplaints, withoutObject } from './complaints.js';
+import { hasHiddenValue } from '../../../repository/model/hidden-values.ts';
+import type { RuleAssumption, RuleProblem } from '../rule.ts';
+import { splitComplaints, withoutObject } from './complaints.ts';
 
 /** It belongs to no rule, and applies to all. */
 export const unknownValueIsValid: RuleAssumption<RuleProblem> = {

@@ -1,12 +1,12 @@
 // Reads the annotation `frontdesk.test/ignore`, which accepts findings about its object. Its value
 // is a comma-separated list of --ignore patterns, such as `missing-secret,missing-class`.
-import { valueAt } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { errorMessage } from '../../../../runtime/text/error-message.js';
-import { ignoreAnnotation } from '../../../../simulation/behaviors/admission.js';
-import type { IgnorableNames } from '../moments.js';
-import type { Problem } from '../rule.js';
-import { parseIgnorePattern, type IgnorePattern } from './ignore-pattern.js';
+import { valueAt } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { errorMessage } from '../../../../runtime/text/error-message.ts';
+import { ignoreAnnotation } from '../../../../simulation/behaviors/admission.ts';
+import type { IgnorableNames } from '../moments.ts';
+import type { Problem } from '../rule.ts';
+import { parseIgnorePattern, type IgnorePattern } from './ignore-pattern.ts';
 
 /**
  * The annotation may be on the object itself, on its Pod template, or on that of a CronJob. Many

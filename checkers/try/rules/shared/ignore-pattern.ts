@@ -1,18 +1,18 @@
 // Parses and matches the patterns of --ignore, which accept the findings of a rule or the notes of
 // an assumption. For example, `missing-secret:deploy/web-*` accepts each missing Secret of the
 // Deployments whose names start with `web-`.
-import { didYouMean } from '../../../../runtime/text/suggest.js';
+import { didYouMean } from '../../../../runtime/text/suggest.ts';
 import {
   compileWildcards,
   isObjectPath,
   pathsOf,
   splitIgnorePattern,
   withDirectories,
-} from '../../../ignore-pattern.js';
-import { sharedMistakes, type SharedRuleName } from '../../../shared-mistakes.js';
-import { upgradeNotCheckedRule } from '../later-phases/upgrade-not-checked.js';
-import type { IgnorableNames } from '../moments.js';
-import type { RuleProblem } from '../rule.js';
+} from '../../../ignore-pattern.ts';
+import { sharedMistakes, type SharedRuleName } from '../../../shared-mistakes.ts';
+import { upgradeNotCheckedRule } from '../later-phases/upgrade-not-checked.ts';
+import type { IgnorableNames } from '../moments.ts';
+import type { RuleProblem } from '../rule.ts';
 
 /** A problem to match against a pattern. `assumption` is set if the problem is a note. */
 export type Candidate = Pick<

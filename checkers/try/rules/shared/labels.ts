@@ -2,10 +2,10 @@
 // selector matches nothing. For the selector `app=shop,tier=web` and a Pod with only `app=shpo`,
 // the result is that the Pod "has app=shpo and no label tier". The object that comes closest is the
 // "near miss".
-import { ownValue } from '../../../../apiserver/apimachinery/json/json.js';
-import { closestTo } from '../../../../runtime/text/suggest.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
-import { correctTypo, isWithinTypoDistance } from '../../../suggest-name.js';
+import { ownValue } from '../../../../apiserver/apimachinery/json/json.ts';
+import { closestTo } from '../../../../runtime/text/suggest.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
+import { correctTypo, isWithinTypoDistance } from '../../../suggest-name.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 

@@ -2,15 +2,15 @@
 // components, operators and the project's own containers run. For example, a Service that selects
 // `cnpg.io/cluster=db` will get its Pods from an operator. Each exported function tests one
 // possible origin for absence-assumptions.ts, so it must not accept a mere typing mistake.
-import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { knownProjects } from '../../../live/known-projects.js';
-import type { MissingObject, MissingPods } from './absence.js';
-import { findOperatorInput } from './creators.js';
-import { candidateNames } from './explain-absence.js';
-import { compareLabels, type Labels } from './labels.js';
-import { findWorkloadThatManagesPods } from './permissions.js';
-import { correctTypo, findSimilarName } from '../../../suggest-name.js';
+import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { knownProjects } from '../../../live/known-projects.ts';
+import type { MissingObject, MissingPods } from './absence.ts';
+import { findOperatorInput } from './creators.ts';
+import { candidateNames } from './explain-absence.ts';
+import { compareLabels, type Labels } from './labels.ts';
+import { findWorkloadThatManagesPods } from './permissions.ts';
+import { correctTypo, findSimilarName } from '../../../suggest-name.ts';
 
 const systemObjects = knownProjects.flatMap((project) => project.systemObjects ?? []);
 const systemPods = knownProjects.flatMap((project) => project.systemPods ?? []);

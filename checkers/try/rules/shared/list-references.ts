@@ -8,17 +8,17 @@ import {
   getOptionalInt,
   getOptionalString,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { requiredReferences } from '../../../../simulation/kubelet/references.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { requiredReferences } from '../../../../simulation/kubelet/references.ts';
 import {
   knownProjects,
   objectsInSpec,
   type CustomReference,
-} from '../../../live/known-projects.js';
-import { podOf } from '../../snapshot/pods.js';
-import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
+} from '../../../live/known-projects.ts';
+import { podOf } from '../../snapshot/pods.ts';
+import type { AnyObject, Entry } from '../../snapshot/snapshot.ts';
 
 export interface Reference {
   readonly kind:

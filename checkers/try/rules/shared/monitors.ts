@@ -8,17 +8,17 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import { objectsInSpec, type CustomReference } from '../../../live/known-projects.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem } from '../rule.js';
-import type { AbsenceFacts, Diagnosis } from './absence.js';
-import { findNearMiss } from './labels.js';
-import { describeOwnerOf } from './pod-selectors.js';
-import { suggest } from '../../../suggest-name.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { objectsInSpec, type CustomReference } from '../../../live/known-projects.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem } from '../rule.ts';
+import type { AbsenceFacts, Diagnosis } from './absence.ts';
+import { findNearMiss } from './labels.ts';
+import { describeOwnerOf } from './pod-selectors.ts';
+import { suggest } from '../../../suggest-name.ts';
 
 /** Returns the namespaces in which the monitor looks. The default is its own. */
 function namespacesOf(monitor: AnyObject): 'any' | readonly string[] {

@@ -2,17 +2,17 @@
 // No container runs in `frontdesk try`, so other checks take its permissions as a sign of what it
 // would do. For example, a Job that may create Secrets might create one that is missing.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/
-import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { authenticatedGroup } from '../../../../apiserver/apimachinery/user-info.js';
-import { serviceAccountGroups } from '../../../../apiserver/auth/authentication/implied-groups.js';
-import type { PolicyRule } from '../../../../apiserver/auth/authorization/authorizer.js';
+import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { authenticatedGroup } from '../../../../apiserver/apimachinery/user-info.ts';
+import { serviceAccountGroups } from '../../../../apiserver/auth/authentication/implied-groups.ts';
+import type { PolicyRule } from '../../../../apiserver/auth/authorization/authorizer.ts';
 import {
   readRules,
   ruleAllows,
-} from '../../../../apiserver/auth/authorization/rbac/policy-rule.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { labelOf, type AnyObject, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
+} from '../../../../apiserver/auth/authorization/rbac/policy-rule.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { labelOf, type AnyObject, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
 
 /** A binding may name a ServiceAccount directly, by its user name, or by one of its groups. */
 function bindsAccountOf({ metadata, spec }: Pod, binding: AnyObject): boolean {

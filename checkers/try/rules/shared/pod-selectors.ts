@@ -5,16 +5,16 @@ import {
   getObject,
   getObjects,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
-import { objectsInSpec } from '../../../live/known-projects.js';
-import { affinityTermsOf } from '../../snapshot/pods.js';
-import { labelOf, type AnyObject, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import { describeDifference, type NearMiss } from './labels.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { Pod } from '../../../../apiserver/kinds/objects.ts';
+import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.ts';
+import { objectsInSpec } from '../../../live/known-projects.ts';
+import { affinityTermsOf } from '../../snapshot/pods.ts';
+import { labelOf, type AnyObject, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import { describeDifference, type NearMiss } from './labels.ts';
 
 export interface PodSelector {
   readonly selector: JsonObject | undefined;

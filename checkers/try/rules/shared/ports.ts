@@ -1,12 +1,12 @@
 // Relates the ports of a Service to the Pods that it selects.
 // https://kubernetes.io/docs/concepts/services-networking/service/#field-spec-ports
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import type { Objects, Pod } from '../../../../apiserver/kinds/objects.js';
-import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import type { Objects, Pod } from '../../../../apiserver/kinds/objects.ts';
+import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.ts';
 import type { CoreV1 } from '../../../../schemas/built-in-types.js';
-import { declaredPortsOf } from '../../snapshot/pods.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
+import { declaredPortsOf } from '../../snapshot/pods.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
 
 export interface Port {
   /** A number, or the name of a container's port. */

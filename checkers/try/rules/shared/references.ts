@@ -5,18 +5,18 @@ import {
   getInt,
   getObjects,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { keyFor } from '../../../../apiserver/apimachinery/object-key.js';
-import { isDeletedByHookPolicy } from '../../snapshot/helm.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { Problem, Target } from '../rule.js';
-import type { AbsenceFacts } from './absence.js';
-import { dataKeysOf } from './config-uses.js';
-import { predictKeys } from './creators.js';
-import { explainAbsence } from './explain-absence.js';
-import { listReferences, type Reference } from './list-references.js';
-import { suggest } from '../../../suggest-name.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { keyFor } from '../../../../apiserver/apimachinery/object-key.ts';
+import { isDeletedByHookPolicy } from '../../snapshot/helm.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { Problem, Target } from '../rule.ts';
+import type { AbsenceFacts } from './absence.ts';
+import { dataKeysOf } from './config-uses.ts';
+import { predictKeys } from './creators.ts';
+import { explainAbsence } from './explain-absence.ts';
+import { listReferences, type Reference } from './list-references.ts';
+import { suggest } from '../../../suggest-name.ts';
 
 const namespacedKinds: readonly Reference['kind'][] = [
   'ConfigMap',

@@ -1,7 +1,7 @@
 // Chooses the release name and namespace for the second installation of a chart, and compares texts
 // across the two installations. For example, a chart that is first installed as `shop` in `default`
 // is installed again as `alt` in `elsewhere`.
-import type { TryOptions } from '../../types.js';
+import type { TryOptions } from '../../types.ts';
 
 export interface ReleaseLocation {
   readonly name: string;

@@ -1,18 +1,18 @@
 // Tells a wrong reference from one to an object that the user's cluster already has. A Pod that
 // needs the Secret `db-credentials` may expect the user to create it. One that needs the ConfigMap
 // `setings`, beside the project's own `settings`, has a mistake.
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import { requiredReferences } from '../../../../simulation/kubelet/references.js';
-import { generatedSuffix } from '../../../repository/flux/flux-references.js';
-import { correctTypo, findNameToSuggest, isCertainTypo } from '../../../suggest-name.js';
-import { podOf } from '../../snapshot/pods.js';
-import { isVisibleIn, type AnyObject, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import type { MissingObject } from './absence.js';
-import { findCreatingWorkloads, predictObjects, wouldProvideObject } from './creators.js';
-import { candidateNames, confusableKinds } from './explain-absence.js';
-import { listReferences } from './list-references.js';
-import { allowsVerb, rulesOf } from './permissions.js';
+import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.ts';
+import { requiredReferences } from '../../../../simulation/kubelet/references.ts';
+import { generatedSuffix } from '../../../repository/flux/flux-references.ts';
+import { correctTypo, findNameToSuggest, isCertainTypo } from '../../../suggest-name.ts';
+import { podOf } from '../../snapshot/pods.ts';
+import { isVisibleIn, type AnyObject, type Entry, type Snapshot } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import type { MissingObject } from './absence.ts';
+import { findCreatingWorkloads, predictObjects, wouldProvideObject } from './creators.ts';
+import { candidateNames, confusableKinds } from './explain-absence.ts';
+import { listReferences } from './list-references.ts';
+import { allowsVerb, rulesOf } from './permissions.ts';
 
 /** Whether the project shows that it was meant to have the missing object itself. */
 export const hasSignOfMistake = (absence: MissingObject): boolean =>

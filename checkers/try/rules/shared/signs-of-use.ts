@@ -5,19 +5,19 @@ import {
   getObject,
   getString,
   getStringMap,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
+import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
+import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.ts';
 import type { CoreV1 } from '../../../../schemas/built-in-types.js';
-import { objectsInSpec } from '../../../live/known-projects.js';
-import { allContainersOf, podOf, textsOf } from '../../snapshot/pods.js';
-import type { AnyObject } from '../../snapshot/snapshot.js';
-import type { Subject } from '../../snapshot/subject.js';
-import { customReferencesOf, listReferences } from './list-references.js';
-import { isInScope } from './monitors.js';
-import { targetOf } from './ports.js';
-import { findSimilarName } from '../../../suggest-name.js';
-import { escapeRegExp } from '../../../../runtime/text/escape-regexp.js';
+import { objectsInSpec } from '../../../live/known-projects.ts';
+import { allContainersOf, podOf, textsOf } from '../../snapshot/pods.ts';
+import type { AnyObject } from '../../snapshot/snapshot.ts';
+import type { Subject } from '../../snapshot/subject.ts';
+import { customReferencesOf, listReferences } from './list-references.ts';
+import { isInScope } from './monitors.ts';
+import { targetOf } from './ports.ts';
+import { findSimilarName } from '../../../suggest-name.ts';
+import { escapeRegExp } from '../../../../runtime/text/escape-regexp.ts';
 
 /** A "setting" is a text that may hold an address: an argument, a variable, or a config value. */
 function settingsOf({ snapshot }: Subject): string[] {

@@ -1,5 +1,5 @@
 // The horizontal geometry of the Raft view, in screen pixels.
-import { clientName } from '../../playback/raft-steps.js';
+import { clientName } from '../../playback/raft-steps.ts';
 
 export interface Columns {
   /** The client, and then the members. */

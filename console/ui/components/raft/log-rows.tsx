@@ -1,9 +1,9 @@
 // The members' logs as rows, with each index in one column. The heads of five members are too
 // narrow for their logs.
-import { maxCells, type LogCell, type RaftMember } from '../../view-model/raft-members.js';
-import { widthOf } from '../labels.js';
-import { inPixels } from '../shapes.js';
-import type { Columns } from './columns.js';
+import { maxCells, type LogCell, type RaftMember } from '../../view-model/raft-members.ts';
+import { widthOf } from '../labels.tsx';
+import { inPixels } from '../shapes.tsx';
+import type { Columns } from './columns.ts';
 
 interface LogRowsProps {
   readonly members: readonly RaftMember[];

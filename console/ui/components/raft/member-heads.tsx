@@ -1,14 +1,14 @@
 // The heads of the Raft view's columns: each member's role, term and log, and a menu of experiments.
 import type { ComponentChildren } from 'preact';
-import { peersIn, type ControlCommand } from '../../../events.js';
-import { clientName } from '../../playback/raft-steps.js';
-import type { AppState } from '../../state/app-state.js';
-import { describeMembership, isResponsive, membersAt } from '../../view-model/members.js';
-import { maxCells, type RaftMember } from '../../view-model/raft-members.js';
-import { FaultButtons } from '../fault-buttons.js';
-import { widthOf } from '../labels.js';
-import { inPixels } from '../shapes.js';
-import type { Columns } from './columns.js';
+import { peersIn, type ControlCommand } from '../../../events.ts';
+import { clientName } from '../../playback/raft-steps.ts';
+import type { AppState } from '../../state/app-state.tsx';
+import { describeMembership, isResponsive, membersAt } from '../../view-model/members.ts';
+import { maxCells, type RaftMember } from '../../view-model/raft-members.ts';
+import { FaultButtons } from '../fault-buttons.tsx';
+import { widthOf } from '../labels.tsx';
+import { inPixels } from '../shapes.tsx';
+import type { Columns } from './columns.ts';
 
 interface HeadsProps {
   readonly app: AppState;

@@ -1,15 +1,15 @@
 // The Raft view: a sequence diagram with a column for each member, headed by its role and its log.
-import type { WriteLatency } from '../../../lessons/write-latency.js';
-import { formatDuration } from '../../captions/format.js';
-import { Switch } from '../../report/run-table.js';
-import type { AppState } from '../../state/app-state.js';
-import { raftMembersAt } from '../../view-model/raft-members.js';
-import { rowsAt } from '../../view-model/raft-rows.js';
-import { inPixels } from '../shapes.js';
-import { layOutColumns } from './columns.js';
-import { LogRows } from './log-rows.js';
-import { MemberHeads } from './member-heads.js';
-import { SequenceDiagram } from './sequence-diagram.js';
+import type { WriteLatency } from '../../../lessons/write-latency.ts';
+import { formatDuration } from '../../captions/format.ts';
+import { Switch } from '../../report/run-table.tsx';
+import type { AppState } from '../../state/app-state.tsx';
+import { raftMembersAt } from '../../view-model/raft-members.ts';
+import { rowsAt } from '../../view-model/raft-rows.ts';
+import { inPixels } from '../shapes.tsx';
+import { layOutColumns } from './columns.ts';
+import { LogRows } from './log-rows.tsx';
+import { MemberHeads } from './member-heads.tsx';
+import { SequenceDiagram } from './sequence-diagram.tsx';
 
 interface RaftViewProps {
   readonly app: AppState;

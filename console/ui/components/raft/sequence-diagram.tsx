@@ -1,15 +1,15 @@
 // The messages of the Raft view, with time running down. Each label is a button above its arrow, in
 // a space between two columns that no other arrow of its row uses.
 import type { TargetedKeyboardEvent } from 'preact';
-import { pluralize } from '../../captions/format.js';
-import { labelsOf } from '../../captions/raft-messages.js';
-import { clamp } from '../../playback/animation.js';
-import { isRefusal, type Flight } from '../../playback/raft-steps.js';
-import type { AppState } from '../../state/app-state.js';
-import { spokeOf, type Arrow, type Fate, type Row } from '../../view-model/raft-rows.js';
-import { widthOf } from '../labels.js';
-import { inPixels } from '../shapes.js';
-import type { Columns } from './columns.js';
+import { pluralize } from '../../captions/format.ts';
+import { labelsOf } from '../../captions/raft-messages.ts';
+import { clamp } from '../../playback/animation.ts';
+import { isRefusal, type Flight } from '../../playback/raft-steps.ts';
+import type { AppState } from '../../state/app-state.tsx';
+import { spokeOf, type Arrow, type Fate, type Row } from '../../view-model/raft-rows.ts';
+import { widthOf } from '../labels.tsx';
+import { inPixels } from '../shapes.tsx';
+import type { Columns } from './columns.ts';
 
 /** Earlier rows are reached with the time slider. */
 const maxRows = 150;

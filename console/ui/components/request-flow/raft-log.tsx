@@ -1,12 +1,12 @@
 // The members' Raft logs in the request flow view: one cell per entry, the next free slot, and the
 // quorum indicator.
-import { leaderOf, countVoters, quorumSize, type MemberView } from '../../view-model/members.js';
-import { easedProgress } from '../../playback/animation.js';
-import { countSaved, memberStatusLabel } from '../timeline/raft-log.js';
-import type { ColumnView } from '../../view-model/frame.js';
-import { cellStateOf, type FlowContext } from '../context.js';
-import { followsHiddenEntries } from '../../state/records.js';
-import { Cell, HiddenEntries } from '../shapes.js';
+import { leaderOf, countVoters, quorumSize, type MemberView } from '../../view-model/members.ts';
+import { easedProgress } from '../../playback/animation.ts';
+import { countSaved, memberStatusLabel } from '../timeline/raft-log.tsx';
+import type { ColumnView } from '../../view-model/frame.ts';
+import { cellStateOf, type FlowContext } from '../context.tsx';
+import { followsHiddenEntries } from '../../state/records.ts';
+import { Cell, HiddenEntries } from '../shapes.tsx';
 
 type LogProps = FlowContext & { narratedColumn: ColumnView | undefined };
 type MemberLogProps = LogProps & { member: MemberView; memberIndex: number };

@@ -1,24 +1,24 @@
 // The request flow view. It shows one request from left to right: through the API server, into the
 // Raft logs, past the quorum and on to the watchers. It renders the same frame as the timeline.
-import { requestStages, type RequestStage } from '../../../events.js';
-import type { AppState } from '../../state/app-state.js';
-import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
+import { requestStages, type RequestStage } from '../../../events.ts';
+import type { AppState } from '../../state/app-state.tsx';
+import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.tsx';
 import {
   computeFlowLayout,
   getFlowPosition,
   type FlowPosition,
   type FlowStop,
-} from '../../view-model/flow-layout.js';
-import { FlowResult } from './result.js';
-import { FlowRaftLogs } from './raft-log.js';
-import { clamp } from '../../playback/animation.js';
-import { formatDuration } from '../../captions/format.js';
-import { streamWidth } from '../timeline/breakpoints.js';
-import { apiServerTitle, type RequestPosition } from '../../view-model/request-position.js';
-import { formatRequestLine, nameOf } from '../../captions/requests.js';
-import { createTimelineContext, type FlowContext } from '../context.js';
-import { Diagram, Region, titleOffset } from '../shapes.js';
-import { truncateToWidth, widthOf } from '../labels.js';
+} from '../../view-model/flow-layout.ts';
+import { FlowResult } from './result.tsx';
+import { FlowRaftLogs } from './raft-log.tsx';
+import { clamp } from '../../playback/animation.ts';
+import { formatDuration } from '../../captions/format.ts';
+import { streamWidth } from '../timeline/breakpoints.tsx';
+import { apiServerTitle, type RequestPosition } from '../../view-model/request-position.ts';
+import { formatRequestLine, nameOf } from '../../captions/requests.ts';
+import { createTimelineContext, type FlowContext } from '../context.tsx';
+import { Diagram, Region, titleOffset } from '../shapes.tsx';
+import { truncateToWidth, widthOf } from '../labels.tsx';
 
 const titles: Readonly<Record<RequestStage, string>> = {
   client: '',

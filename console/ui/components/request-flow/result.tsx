@@ -1,10 +1,10 @@
 // The end of the request flow view: the current revision, the notified watchers and the affected
 // keys.
-import { easedProgress, lerp } from '../../playback/animation.js';
-import type { FlowContext } from '../context.js';
-import { deliverySeconds } from '../timeline/keys.js';
-import { KeyLabel, Label } from '../labels.js';
-import { formatBytes } from '../../../../runtime/text/format-bytes.js';
+import { easedProgress, lerp } from '../../playback/animation.ts';
+import type { FlowContext } from '../context.tsx';
+import { deliverySeconds } from '../timeline/keys.tsx';
+import { KeyLabel, Label } from '../labels.tsx';
+import { formatBytes } from '../../../../runtime/text/format-bytes.ts';
 
 export function FlowResult(context: FlowContext) {
   const { flow, frame } = context;

@@ -1,8 +1,8 @@
 // Draws a snapshot on the timeline. A restore starts a new timeline, so the changes that it
 // discarded are drawn in a diagram of their own.
-import { nameInKey } from '../../captions/format.js';
-import type { TimelineContext } from '../context.js';
-import { truncateToWidth } from '../labels.js';
+import { nameInKey } from '../../captions/format.ts';
+import type { TimelineContext } from '../context.tsx';
+import { truncateToWidth } from '../labels.tsx';
 
 /** The diagram of a restore is shown for this long, or until a client writes. */
 const restoreShownMs = 60_000;

@@ -1,7 +1,7 @@
 // The breakpoints and the throughput indicator on the timeline's `now` line.
-import { BreakpointLabel, breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
-import type { Throughput } from '../../view-model/throughput.js';
-import type { TimelineContext } from '../context.js';
+import { BreakpointLabel, breakpointButtonProps, getBreakpointStates } from '../breakpoints.tsx';
+import type { Throughput } from '../../view-model/throughput.ts';
+import type { TimelineContext } from '../context.tsx';
 
 /** Draws a high request rate as a single line whose width reflects the rate. */
 export function ThroughputIndicator({ layout, frame }: TimelineContext) {

@@ -1,15 +1,15 @@
 // The timeline's key rows, with one dot per change. All other keys share one row, which opens the
 // key browser.
-import type { AppState } from '../../state/app-state.js';
-import type { KeyState } from '../../state/records.js';
-import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
-import { shortKey } from '../../captions/format.js';
-import { keyOfRequest } from '../../captions/requests.js';
-import { writerOf } from '../../view-model/writers.js';
-import { conflictingRevision, type TimelineContext } from '../context.js';
-import type { Layout } from '../../view-model/timeline-layout.js';
-import { KeyLabel, Label, truncateToWidth, widthOf } from '../labels.js';
-import { easedProgress, lerp } from '../../playback/animation.js';
+import type { AppState } from '../../state/app-state.tsx';
+import type { KeyState } from '../../state/records.ts';
+import type { Dot, TimelineRow } from '../../view-model/key-rows.ts';
+import { shortKey } from '../../captions/format.ts';
+import { keyOfRequest } from '../../captions/requests.ts';
+import { writerOf } from '../../view-model/writers.ts';
+import { conflictingRevision, type TimelineContext } from '../context.tsx';
+import type { Layout } from '../../view-model/timeline-layout.ts';
+import { KeyLabel, Label, truncateToWidth, widthOf } from '../labels.tsx';
+import { easedProgress, lerp } from '../../playback/animation.ts';
 
 /** Returns a row's y coordinate by summing the rows above it, whose heights are animated. */
 export function rowY({ layout, frame }: TimelineContext, key: string | undefined): number {

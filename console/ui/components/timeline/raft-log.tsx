@@ -1,11 +1,11 @@
 // The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
 // when received, outlined when persisted and filled when committed.
-import { startsTerm } from '../../state/records.js';
-import { describeMembership, type MemberView } from '../../view-model/members.js';
-import type { EntryState } from '../../view-model/frame.js';
-import { bottomOf, cellStateOf, type TimelineContext } from '../context.js';
-import { truncateToWidth, widthOf } from '../labels.js';
-import { Cell } from '../shapes.js';
+import { startsTerm } from '../../state/records.ts';
+import { describeMembership, type MemberView } from '../../view-model/members.ts';
+import type { EntryState } from '../../view-model/frame.ts';
+import { bottomOf, cellStateOf, type TimelineContext } from '../context.tsx';
+import { truncateToWidth, widthOf } from '../labels.tsx';
+import { Cell } from '../shapes.tsx';
 
 const maxSquareSize = 15;
 

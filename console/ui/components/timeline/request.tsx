@@ -1,18 +1,18 @@
 // Draws the narrated request on the timeline as a marker that moves down through the stages to the
 // log and back up, labeled with the elapsed real time.
-import { leaderOf } from '../../view-model/members.js';
-import { requestStages, type RequestStage } from '../../../events.js';
-import { clamp, easedProgress, lerp } from '../../playback/animation.js';
-import { formatDuration, pluralize } from '../../captions/format.js';
-import type { MarkerLocation } from '../../playback/schedule.js';
-import { rowY } from './keys.js';
-import { countSaved } from './raft-log.js';
-import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.js';
-import type { RequestPosition } from '../../view-model/request-position.js';
-import { formatStatusLine, requesterName } from '../../captions/requests.js';
-import type { TimelineContext } from '../context.js';
-import { Label, truncateToWidth } from '../labels.js';
-import { countVoters, isVoter } from '../../view-model/members.js';
+import { leaderOf } from '../../view-model/members.ts';
+import { requestStages, type RequestStage } from '../../../events.ts';
+import { clamp, easedProgress, lerp } from '../../playback/animation.ts';
+import { formatDuration, pluralize } from '../../captions/format.ts';
+import type { MarkerLocation } from '../../playback/schedule.ts';
+import { rowY } from './keys.tsx';
+import { countSaved } from './raft-log.tsx';
+import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.tsx';
+import type { RequestPosition } from '../../view-model/request-position.ts';
+import { formatStatusLine, requesterName } from '../../captions/requests.ts';
+import type { TimelineContext } from '../context.tsx';
+import { Label, truncateToWidth } from '../labels.tsx';
+import { countVoters, isVoter } from '../../view-model/members.ts';
 
 export function TimelineRequest(context: TimelineContext) {
   const { narrated } = context.frame;

@@ -1,11 +1,11 @@
 // Renders the timeline as SVG. Columns are log entries, and rows are watchers, keys and Raft logs.
 // It has no animations of its own: every frame is drawn from the view model and the layout.
-import type { AppState } from '../../state/app-state.js';
-import { BackupMarks } from './backup.js';
-import { TimelineKeys, TimelineWatchers } from './keys.js';
-import { TimelineRaftLogs } from './raft-log.js';
-import { RequestMarker, TimelineRequest } from './request.js';
-import type { ColumnView } from '../../view-model/frame.js';
+import type { AppState } from '../../state/app-state.tsx';
+import { BackupMarks } from './backup.tsx';
+import { TimelineKeys, TimelineWatchers } from './keys.tsx';
+import { TimelineRaftLogs } from './raft-log.tsx';
+import { RequestMarker, TimelineRequest } from './request.tsx';
+import type { ColumnView } from '../../view-model/frame.ts';
 import {
   bottomOf,
   conflictingRevision,
@@ -13,10 +13,10 @@ import {
   labelInterval,
   minLabelSize,
   type TimelineContext,
-} from '../context.js';
-import { apiServerTitle } from '../../view-model/request-position.js';
-import { Diagram, Region, titleOffset } from '../shapes.js';
-import { widthOf } from '../labels.js';
+} from '../context.tsx';
+import { apiServerTitle } from '../../view-model/request-position.ts';
+import { Diagram, Region, titleOffset } from '../shapes.tsx';
+import { widthOf } from '../labels.tsx';
 
 export function Timeline({ app }: { readonly app: AppState }) {
   const context = createTimelineContext(app);

@@ -1,11 +1,11 @@
 // Runs one admission plugin without a server, so that a table can try each of its conditions.
 import assert from 'node:assert/strict';
-import { AdmissionChain } from '../../../../apiserver/admission/chain.js';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
-import { kindsOver } from '../../../support/objects/kinds.js';
-import { userOf } from '../../auth/attributes.js';
+import { AdmissionChain } from '../../../../apiserver/admission/chain.ts';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.ts';
+import { kindsOver } from '../../../support/objects/kinds.ts';
+import { userOf } from '../../auth/attributes.ts';
 
 export const builtInRegistry = new ResourceRegistry(builtInResources(kindsOver('10.0.0.0/24')));
 

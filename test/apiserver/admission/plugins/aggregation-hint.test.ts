@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { aggregationHint } from '../../../../apiserver/admission/plugins/aggregation-hint.js';
-import { runAdmission } from './admit.js';
+import { aggregationHint } from '../../../../apiserver/admission/plugins/aggregation-hint.ts';
+import { runAdmission } from './admit.ts';
 
 const proxied = { spec: { service: { name: 'a' } } };
 

@@ -1,11 +1,10 @@
 // The permissions are from "Certificates and Certificate Signing Requests" in the Kubernetes docs.
-import { describe, expect, it } from '@jest/globals';
-import { certificateApprovalAndSigning } from '../../../../apiserver/admission/plugins/certificate-approval-signing.js';
+import { certificateApprovalAndSigning } from '../../../../apiserver/admission/plugins/certificate-approval-signing.ts';
 import {
   clusterTrustBundleAttest,
   podCertificateSigning,
-} from '../../../../apiserver/admission/plugins/certificate-signers.js';
-import { admit, permitting } from './admit.js';
+} from '../../../../apiserver/admission/plugins/certificate-signers.ts';
+import { admit, permitting } from './admit.ts';
 
 const spec = { signerName: 'example.com/a' };
 const signed = { status: { certificate: 'a' } };

@@ -1,32 +1,31 @@
 // The conditions under which the default plugins deny a request, from "Admission Control" in the
 // Kubernetes documentation and the pages that it links to.
-import { describe, expect, it, jest } from '@jest/globals';
 import {
   certificateSubjectRestriction,
   offlineCertificateSubjectRestriction,
-} from '../../../../apiserver/admission/plugins/certificate-subject-restriction.js';
-import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.js';
+} from '../../../../apiserver/admission/plugins/certificate-subject-restriction.ts';
+import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.ts';
 import {
   checkMountableSecrets,
   referencesSecrets,
-} from '../../../../apiserver/admission/plugins/mountable-secrets.js';
-import { persistentVolumeClaimResize } from '../../../../apiserver/admission/plugins/persistent-volume-claim-resize.js';
-import { podResizeValidator } from '../../../../apiserver/admission/plugins/pod-resize-validator.js';
-import { priority } from '../../../../apiserver/admission/plugins/priority.js';
-import { rbacEscalationCheck } from '../../../../apiserver/admission/plugins/rbac-escalation.js';
+} from '../../../../apiserver/admission/plugins/mountable-secrets.ts';
+import { persistentVolumeClaimResize } from '../../../../apiserver/admission/plugins/persistent-volume-claim-resize.ts';
+import { podResizeValidator } from '../../../../apiserver/admission/plugins/pod-resize-validator.ts';
+import { priority } from '../../../../apiserver/admission/plugins/priority.ts';
+import { rbacEscalationCheck } from '../../../../apiserver/admission/plugins/rbac-escalation.ts';
 import {
   serviceAccount,
   offlineServiceAccount,
-} from '../../../../apiserver/admission/plugins/service-account.js';
-import { taintNodesByCondition } from '../../../../apiserver/admission/plugins/taint-nodes-by-condition.js';
-import { fullAuthority } from '../../../../apiserver/auth/authorization/authorizer.js';
-import { certificateRequest } from '../../../support/certificates/certificate-request.js';
-import { admit, lookupsOf, permitting, runAdmission, withoutMutation } from './admit.js';
-import { requireInput } from '../../../../apiserver/admission/inputs.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { draAdminAccess } from '../../../../apiserver/admission/plugins/dra-admin-access.js';
-import { optionalPlugins } from '../../../../apiserver/admission/plugins/optional/optional-plugins.js';
-import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.js';
+} from '../../../../apiserver/admission/plugins/service-account.ts';
+import { taintNodesByCondition } from '../../../../apiserver/admission/plugins/taint-nodes-by-condition.ts';
+import { fullAuthority } from '../../../../apiserver/auth/authorization/authorizer.ts';
+import { certificateRequest } from '../../../support/certificates/certificate-request.ts';
+import { admit, lookupsOf, permitting, runAdmission, withoutMutation } from './admit.ts';
+import { requireInput } from '../../../../apiserver/admission/inputs.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { draAdminAccess } from '../../../../apiserver/admission/plugins/dra-admin-access.ts';
+import { optionalPlugins } from '../../../../apiserver/admission/plugins/optional/optional-plugins.ts';
+import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.ts';
 
 const claim = (storage, storageClassName, annotations) => ({
   metadata: { annotations },

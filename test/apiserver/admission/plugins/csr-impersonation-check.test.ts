@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { csrImpersonationCheck } from '../../../../apiserver/admission/plugins/csr-impersonation-check.js';
-import { admit, permitting } from './admit.js';
-import { userOf } from '../../auth/attributes.js';
-import { certificateRequest } from '../../../support/certificates/certificate-request.js';
+import { csrImpersonationCheck } from '../../../../apiserver/admission/plugins/csr-impersonation-check.ts';
+import { admit, permitting } from './admit.ts';
+import { userOf } from '../../auth/attributes.ts';
+import { certificateRequest } from '../../../support/certificates/certificate-request.ts';
 
 const resource = 'certificatesigningrequests.certificates.k8s.io';
 const { request } = certificateRequest('system:node:a', 'system:nodes');

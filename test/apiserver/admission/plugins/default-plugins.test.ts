@@ -1,9 +1,8 @@
 // Tests the admission plugins that kube-apiserver enables by default.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../cluster/testing/index.js';
-import { defaultPlugins } from '../../../../apiserver/admission/plugins/default-plugins.js';
-import { lookupsOf, runAdmission } from './admit.js';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { testCluster } from '../../../../cluster/testing/index.ts';
+import { defaultPlugins } from '../../../../apiserver/admission/plugins/default-plugins.ts';
+import { lookupsOf, runAdmission } from './admit.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { defaultStorageAndIngressClass } from '../../../../apiserver/admission/plugins/default-storage-ingress-class.js';
-import { lookupsOf, runAdmission } from './admit.js';
+import { defaultStorageAndIngressClass } from '../../../../apiserver/admission/plugins/default-storage-ingress-class.ts';
+import { lookupsOf, runAdmission } from './admit.ts';
 
 describe.each([
   [

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { defaultTolerationSeconds } from '../../../../apiserver/admission/plugins/default-toleration-seconds.js';
-import { runAdmission } from './admit.js';
+import { defaultTolerationSeconds } from '../../../../apiserver/admission/plugins/default-toleration-seconds.ts';
+import { runAdmission } from './admit.ts';
 
 const [notReady, unreachable] = ['not-ready', 'unreachable'].map((name) => ({
   key: `node.kubernetes.io/${name}`,

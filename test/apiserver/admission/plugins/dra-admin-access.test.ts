@@ -1,8 +1,7 @@
 // Tests DRA admin access and the status validation of ResourceClaims.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../cluster/testing/index.js';
-import { draAdminAccess } from '../../../../apiserver/admission/plugins/dra-admin-access.js';
-import { lookupsOf, runAdmission } from './admit.js';
+import { testCluster } from '../../../../cluster/testing/index.ts';
+import { draAdminAccess } from '../../../../apiserver/admission/plugins/dra-admin-access.ts';
+import { lookupsOf, runAdmission } from './admit.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,8 +1,7 @@
 // Tests LimitRanger defaulting and validation. The expected messages come from kube-apiserver.
-import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
-import { testCluster } from '../../../../cluster/testing/index.js';
-import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.js';
-import { lookupsOf, requestOf, runAdmission } from './admit.js';
+import { testCluster } from '../../../../cluster/testing/index.ts';
+import { limitRanger } from '../../../../apiserver/admission/plugins/limit-ranger.ts';
+import { lookupsOf, requestOf, runAdmission } from './admit.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

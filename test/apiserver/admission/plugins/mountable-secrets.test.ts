@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { enforcesMountableSecrets } from '../../../../apiserver/admission/plugins/mountable-secrets.js';
-import { serviceAccount } from '../../../../apiserver/admission/plugins/service-account.js';
-import { admit, lookupsOf, withoutMutation } from './admit.js';
+import { enforcesMountableSecrets } from '../../../../apiserver/admission/plugins/mountable-secrets.ts';
+import { serviceAccount } from '../../../../apiserver/admission/plugins/service-account.ts';
+import { admit, lookupsOf, withoutMutation } from './admit.ts';
 
 const annotated = (value) => ({
   metadata: { name: 'a', annotations: { 'kubernetes.io/enforce-mountable-secrets': value } },

@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { namespaceLifecycle } from '../../../../apiserver/admission/plugins/namespace-lifecycle.js';
-import { Release } from '../../../../apiserver/releases/release.js';
-import { lookupsOf, runAdmission } from './admit.js';
+import { namespaceLifecycle } from '../../../../apiserver/admission/plugins/namespace-lifecycle.ts';
+import { Release } from '../../../../apiserver/releases/release.ts';
+import { lookupsOf, runAdmission } from './admit.ts';
 
 const { getEntry } = lookupsOf({
   'namespaces/shop': {},

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { nodeDeclaredFeatures } from '../../../../apiserver/admission/plugins/node-declared-features.js';
-import { admit, lookupsOf } from './admit.js';
+import { nodeDeclaredFeatures } from '../../../../apiserver/admission/plugins/node-declared-features.ts';
+import { admit, lookupsOf } from './admit.ts';
 
 const feature = 'InPlacePodLevelResourcesVerticalScaling';
 const { getEntry } = lookupsOf({

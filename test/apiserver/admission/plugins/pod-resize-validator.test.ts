@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { podResizeValidator } from '../../../../apiserver/admission/plugins/pod-resize-validator.js';
-import { Release } from '../../../../apiserver/releases/release.js';
-import { lookupsOf, runAdmission } from './admit.js';
+import { podResizeValidator } from '../../../../apiserver/admission/plugins/pod-resize-validator.ts';
+import { Release } from '../../../../apiserver/releases/release.ts';
+import { lookupsOf, runAdmission } from './admit.ts';
 
 const { getEntry } = lookupsOf({
   'nodes/empty': {},

@@ -1,16 +1,15 @@
 // Tests the Pod Security Standards against messages recorded from kube-apiserver, and the namespace
 // labels that apply them.
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   formatViolations,
   formatStandard,
   findViolations,
   type Level,
-} from '../../../../apiserver/admission/plugins/pod-security/levels.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { runToCompletion } from '../../../../apiserver/apimachinery/incremental.js';
-import { testCluster } from '../../../../cluster/testing/index.js';
+} from '../../../../apiserver/admission/plugins/pod-security/levels.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { runToCompletion } from '../../../../apiserver/apimachinery/incremental.ts';
+import { testCluster } from '../../../../cluster/testing/index.ts';
 
 const file = new URL('../../../../../test/apiserver/admission/pod-security.json', import.meta.url);
 const { specs, answers } = JSON.parse(readFileSync(file, 'utf8')) as {

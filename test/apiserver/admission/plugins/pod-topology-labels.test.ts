@@ -1,8 +1,7 @@
 // The cases follow KEP-4742.
-import { expect, it, jest } from '@jest/globals';
-import { podTopologyLabels } from '../../../../apiserver/admission/plugins/pod-topology-labels.js';
-import { Release } from '../../../../apiserver/releases/release.js';
-import { admit, lookupsOf, runAdmission } from './admit.js';
+import { podTopologyLabels } from '../../../../apiserver/admission/plugins/pod-topology-labels.ts';
+import { Release } from '../../../../apiserver/releases/release.ts';
+import { admit, lookupsOf, runAdmission } from './admit.ts';
 
 const topology = { 'topology.kubernetes.io/zone': 'a', 'topology.kubernetes.io/region': 'b' };
 const { getEntry } = lookupsOf({

@@ -1,9 +1,8 @@
 // A policy can reveal the contents of its params, so its author must be authorized to read them.
-import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
-import { testCluster } from '../../../../cluster/testing/index.js';
-import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.js';
-import { admit, builtInRegistry, lookupsOf, permitting } from './admit.js';
-import { userOf } from '../../auth/attributes.js';
+import { testCluster } from '../../../../cluster/testing/index.ts';
+import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.ts';
+import { admit, builtInRegistry, lookupsOf, permitting } from './admit.ts';
+import { userOf } from '../../auth/attributes.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

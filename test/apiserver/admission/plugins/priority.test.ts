@@ -1,7 +1,6 @@
 // The cases follow "Pod Priority and Preemption" in the Kubernetes documentation.
-import { describe, expect, it } from '@jest/globals';
-import { priority } from '../../../../apiserver/admission/plugins/priority.js';
-import { lookupsOf, runAdmission } from './admit.js';
+import { priority } from '../../../../apiserver/admission/plugins/priority.ts';
+import { lookupsOf, runAdmission } from './admit.ts';
 
 const classOf = (name, value, globalDefault) => ({ metadata: { name }, value, globalDefault });
 const [low, usual] = [classOf('low', 1), classOf('usual', 5, true)];

@@ -1,10 +1,9 @@
 // The cases follow "Privilege escalation prevention and bootstrapping" in the documentation of RBAC.
-import { expect, it } from '@jest/globals';
-import { rbacEscalationCheck } from '../../../../apiserver/admission/plugins/rbac-escalation.js';
-import { fullAuthority } from '../../../../apiserver/auth/authorization/authorizer.js';
-import { deniedPermissionOf } from '../../../../apiserver/auth/authorization/denial.js';
-import { permitting, runAdmission } from './admit.js';
-import { userOf } from '../../auth/attributes.js';
+import { rbacEscalationCheck } from '../../../../apiserver/admission/plugins/rbac-escalation.ts';
+import { fullAuthority } from '../../../../apiserver/auth/authorization/authorizer.ts';
+import { deniedPermissionOf } from '../../../../apiserver/auth/authorization/denial.ts';
+import { permitting, runAdmission } from './admit.ts';
+import { userOf } from '../../auth/attributes.ts';
 
 const group = 'rbac.authorization.k8s.io';
 const role = { rules: fullAuthority };

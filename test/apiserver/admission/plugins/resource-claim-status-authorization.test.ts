@@ -1,10 +1,9 @@
 // Tests the per-field authorization of writes to resourceclaims/status.
-import { afterAll, beforeAll, beforeEach, expect, it, describe } from '@jest/globals';
-import { testCluster } from '../../../../cluster/testing/index.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
-import { resourceClaimStatusAuthorization } from '../../../../apiserver/admission/plugins/resource-claim-status-authorization.js';
-import { admit } from './admit.js';
-import { userOf } from '../../auth/attributes.js';
+import { testCluster } from '../../../../cluster/testing/index.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
+import { resourceClaimStatusAuthorization } from '../../../../apiserver/admission/plugins/resource-claim-status-authorization.ts';
+import { admit } from './admit.ts';
+import { userOf } from '../../auth/attributes.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,10 +1,9 @@
 // The cases follow "Runtime Class" and "Pod Overhead" in the Kubernetes documentation.
-import { describe, expect, it } from '@jest/globals';
 import {
   offlineRuntimeClass,
   runtimeClass,
-} from '../../../../apiserver/admission/plugins/runtime-class.js';
-import { lookupsOf, runAdmission, withoutMutation } from './admit.js';
+} from '../../../../apiserver/admission/plugins/runtime-class.ts';
+import { lookupsOf, runAdmission, withoutMutation } from './admit.ts';
 
 const overhead = { cpu: '1', memory: '1Ki' };
 const toleration = { key: 'gpu', operator: 'Exists' };

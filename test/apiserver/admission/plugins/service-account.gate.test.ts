@@ -1,7 +1,6 @@
 // Tests the ServiceAccount admission plugin: defaulting, token volumes and validation.
-import { beforeAll, afterAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type Cluster, type KubeObject } from '../../../../cluster/index.js';
-import { countLoopIterationsUntil } from '../../rest/loop-iterations.js';
+import { startCluster, type Cluster, type KubeObject } from '../../../../cluster/index.ts';
+import { countLoopIterationsUntil } from '../../rest/loop-iterations.ts';
 
 let cluster: Cluster;
 beforeAll(async () => {

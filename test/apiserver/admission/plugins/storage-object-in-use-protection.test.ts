@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { storageObjectInUseProtection } from '../../../../apiserver/admission/plugins/storage-object-in-use-protection.js';
-import { admit } from './admit.js';
+import { storageObjectInUseProtection } from '../../../../apiserver/admission/plugins/storage-object-in-use-protection.ts';
+import { admit } from './admit.ts';
 
 it.each([
   ['persistentvolumeclaims', 'pvc'],

@@ -1,10 +1,9 @@
 // The plugins that decide by what an update changes.
-import { expect, it } from '@jest/globals';
-import { nodeDeclaredFeatures } from '../../../../apiserver/admission/plugins/node-declared-features.js';
-import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.js';
-import { resourceClaimStatusAuthorization } from '../../../../apiserver/admission/plugins/resource-claim-status-authorization.js';
-import { userOf } from '../../auth/attributes.js';
-import { admit, lookupsOf, permitting } from './admit.js';
+import { nodeDeclaredFeatures } from '../../../../apiserver/admission/plugins/node-declared-features.ts';
+import { policyParamAuthorization } from '../../../../apiserver/admission/plugins/policy-param-authorization.ts';
+import { resourceClaimStatusAuthorization } from '../../../../apiserver/admission/plugins/resource-claim-status-authorization.ts';
+import { userOf } from '../../auth/attributes.ts';
+import { admit, lookupsOf, permitting } from './admit.ts';
 
 const onNodes = (...values) => ({ key: 'metadata.name', operator: 'In', values });
 const onA = { matchFields: [onNodes('a')] };

@@ -1,15 +1,14 @@
 // A write during a store outage must fail without leaving an unhandled promise rejection, which
 // would terminate the server.
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { runIfBound } from '../../../../apiserver/admission/policies/binding-dispatcher.js';
-import { readBinding } from '../../../../apiserver/admission/policies/policy.js';
-import { ConfigurationCache } from '../../../../apiserver/admission/configuration-cache.js';
-import { StoreOutage } from '../../../support/stores/interrupted-store.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { requireInput } from '../../../../apiserver/admission/inputs.js';
-import { mutatingPolicies } from '../../../../apiserver/admission/policies/mutating-policies.js';
-import { validatingPolicies } from '../../../../apiserver/admission/policies/validating-policies.js';
-import { runAdmission } from '../plugins/admit.js';
+import { runIfBound } from '../../../../apiserver/admission/policies/binding-dispatcher.ts';
+import { readBinding } from '../../../../apiserver/admission/policies/policy.ts';
+import { ConfigurationCache } from '../../../../apiserver/admission/configuration-cache.ts';
+import { StoreOutage } from '../../../support/stores/interrupted-store.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { requireInput } from '../../../../apiserver/admission/inputs.ts';
+import { mutatingPolicies } from '../../../../apiserver/admission/policies/mutating-policies.ts';
+import { validatingPolicies } from '../../../../apiserver/admission/policies/validating-policies.ts';
+import { runAdmission } from '../plugins/admit.ts';
 
 const interruption = new StoreOutage();
 let fixture: RestFixture;

@@ -1,12 +1,11 @@
 // The cases follow "Mutating Admission Policy" in the Kubernetes documentation.
-import { expect, it } from '@jest/globals';
-import { mutatingPolicies } from '../../../../apiserver/admission/policies/mutating-policies.js';
-import { readMutatingPolicy } from '../../../../apiserver/admission/policies/policy.js';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { runAdmission } from '../plugins/admit.js';
-import { failingConversion, matchSecondVersion, policyDepsOf } from './policy-deps.js';
-import { typeOf } from '../../../../apiserver/schema/compile-type.js';
-import { loadBuiltInTypes } from '../../../../apiserver/schema/type-registry.js';
+import { mutatingPolicies } from '../../../../apiserver/admission/policies/mutating-policies.ts';
+import { readMutatingPolicy } from '../../../../apiserver/admission/policies/policy.ts';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { runAdmission } from '../plugins/admit.ts';
+import { failingConversion, matchSecondVersion, policyDepsOf } from './policy-deps.ts';
+import { typeOf } from '../../../../apiserver/schema/compile-type.ts';
+import { loadBuiltInTypes } from '../../../../apiserver/schema/type-registry.ts';
 
 const types = loadBuiltInTypes();
 

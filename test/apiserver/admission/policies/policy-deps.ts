@@ -1,7 +1,7 @@
 // The dependencies of the policy plugins for one policy `p`, without a server.
-import { readBinding } from '../../../../apiserver/admission/policies/policy.js';
-import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
-import { builtInRegistry, lookupsOf } from '../plugins/admit.js';
+import { readBinding } from '../../../../apiserver/admission/policies/policy.ts';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.ts';
+import { builtInRegistry, lookupsOf } from '../plugins/admit.ts';
 
 export const matchEverything = {
   operations: ['*'],

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
 import {
   readMutatingPolicy,
   readValidatingPolicy,
-} from '../../../../apiserver/admission/policies/policy.js';
+} from '../../../../apiserver/admission/policies/policy.ts';
 
 const many = (item) => Array(40).fill(item);
 const expression = `'${'a'.repeat(2000)}'`;

@@ -1,16 +1,15 @@
 // The cases follow the API reference of ValidatingAdmissionPolicy and of its binding.
-import { describe, expect, it, jest } from '@jest/globals';
-import { readValidatingPolicy } from '../../../../apiserver/admission/policies/policy.js';
-import { validatingPolicies } from '../../../../apiserver/admission/policies/validating-policies.js';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { runAdmission } from '../plugins/admit.js';
+import { readValidatingPolicy } from '../../../../apiserver/admission/policies/policy.ts';
+import { validatingPolicies } from '../../../../apiserver/admission/policies/validating-policies.ts';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { runAdmission } from '../plugins/admit.ts';
 import {
   failingConversion,
   matchEverything,
   matchSecondVersion,
   policyDepsOf,
-} from './policy-deps.js';
-import { userOf } from '../../auth/attributes.js';
+} from './policy-deps.ts';
+import { userOf } from '../../auth/attributes.ts';
 
 const run = (spec, { binding, deps, line = 'CREATE configmaps', ...fields } = {}) =>
   runAdmission(validatingPolicies(policyDepsOf(readValidatingPolicy, spec, binding, deps)), line, {

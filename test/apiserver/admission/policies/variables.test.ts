@@ -1,16 +1,15 @@
 // Tests the compilation and type checking of admission policy variables and expressions.
-import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../../cluster/index.js';
-import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { until } from '../../../support/clients/until-object.js';
+import { startCluster, type Cluster } from '../../../../cluster/index.ts';
+import { getInt } from '../../../../apiserver/apimachinery/field-accessors.ts';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { until } from '../../../support/clients/until-object.ts';
 import {
   PendingResultError,
   runUntilComplete,
-} from '../../../../apiserver/admission/cel-evaluation.js';
-import { readValidatingPolicy } from '../../../../apiserver/admission/policies/policy.js';
-import { LazyVariables } from '../../../../apiserver/admission/policies/variables.js';
-import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
+} from '../../../../apiserver/admission/cel-evaluation.ts';
+import { readValidatingPolicy } from '../../../../apiserver/admission/policies/policy.ts';
+import { LazyVariables } from '../../../../apiserver/admission/policies/variables.ts';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.ts';
 
 let cluster: Cluster;
 beforeAll(async () => {

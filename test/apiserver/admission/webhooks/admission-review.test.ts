@@ -1,12 +1,11 @@
 // Tests the validation of AdmissionReview responses.
-import { describe, expect, it } from '@jest/globals';
 import {
   verifyResponse,
   decodeReview,
   readPatch,
   webhookDenialError,
-} from '../../../../apiserver/admission/webhooks/admission-review.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../apiserver/admission/webhooks/admission-review.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
 
 const review = (response: JsonObject, more: JsonObject = {}): JsonObject => ({
   apiVersion: 'admission.k8s.io/v1',

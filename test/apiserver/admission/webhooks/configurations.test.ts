@@ -1,16 +1,15 @@
 // The effect of each field of a webhook, from "Dynamic Admission Control" in the Kubernetes
 // documentation. dispatcher.gate.test.ts calls webhooks over a connection.
-import { describe, expect, it, jest } from '@jest/globals';
-import { readWebhooks } from '../../../../apiserver/admission/webhooks/configurations.js';
+import { readWebhooks } from '../../../../apiserver/admission/webhooks/configurations.ts';
 import {
   mutatingWebhooks,
   validatingWebhooks,
-} from '../../../../apiserver/admission/webhooks/dispatcher.js';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { queueFullError } from '../../../../apiserver/webhook-client/queue-full.js';
-import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
-import { runAdmission } from '../plugins/admit.js';
-import { failingConversion, matchEverything, matchSecondVersion } from '../policies/policy-deps.js';
+} from '../../../../apiserver/admission/webhooks/dispatcher.ts';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { queueFullError } from '../../../../apiserver/webhook-client/queue-full.ts';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.ts';
+import { runAdmission } from '../plugins/admit.ts';
+import { failingConversion, matchEverything, matchSecondVersion } from '../policies/policy-deps.ts';
 
 const patchOf = (...operations) => ({
   patchType: 'JSONPatch',

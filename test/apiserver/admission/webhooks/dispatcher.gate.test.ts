@@ -1,8 +1,7 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { holdTimeouts } from '../../../support/clocks/hold-timeouts.js';
-import { startCluster, type Cluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
-import { startWebhook, type WebhookServer } from '../../../support/mock-servers/webhook-server.js';
+import { holdTimeouts } from '../../../support/clocks/hold-timeouts.ts';
+import { startCluster, type Cluster } from '../../../../cluster/index.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
+import { startWebhook, type WebhookServer } from '../../../support/mock-servers/webhook-server.ts';
 
 // Checks that a client cannot bypass a webhook with `failurePolicy: Ignore` by overloading it or by
 // provoking a large response.

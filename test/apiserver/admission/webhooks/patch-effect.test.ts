@@ -1,7 +1,6 @@
 // The recorded histories compare the resulting calls with kube-apiserver.
-import { expect, it } from '@jest/globals';
-import { countsAsChange } from '../../../../apiserver/admission/webhooks/patch-effect.js';
-import { requestOf } from '../plugins/admit.js';
+import { countsAsChange } from '../../../../apiserver/admission/webhooks/patch-effect.ts';
+import { requestOf } from '../plugins/admit.ts';
 
 const managed = (...entries) => ({
   metadata: { managedFields: [{ manager: 'a', time: '1' }, ...entries] },

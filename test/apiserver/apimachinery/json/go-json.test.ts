@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { goJson, goRawJson } from '../../../../apiserver/apimachinery/json/go-json.js';
+import { goJson, goRawJson } from '../../../../apiserver/apimachinery/json/go-json.ts';
 
 describe('the printers of Go', () => {
   const value = { b: 'a && b\u2028', a: { 9: '<', 10: '>', '-': 2n ** 62n } };

@@ -1,6 +1,5 @@
 // Tests JSON parsing and serialization: agreement with JSON.parse, exact integers, limits and
 // Go-compatible error messages.
-import { describe, expect, it, jest } from '@jest/globals';
 import * as fc from 'fast-check';
 import {
   maxJsonDepth,
@@ -11,9 +10,9 @@ import {
   parseJson,
   setKey,
   stringifyJson,
-} from '../../../../apiserver/apimachinery/json/json.js';
-import { JsonParser } from '../../../../apiserver/apimachinery/json/parser.js';
-import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../apiserver/apimachinery/json/json.ts';
+import { JsonParser } from '../../../../apiserver/apimachinery/json/parser.ts';
+import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
 
 const parseExactly = (text: string): Json => new JsonParser(text, maxJsonDepth, undefined).parse();
 

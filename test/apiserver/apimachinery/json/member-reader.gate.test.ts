@@ -1,13 +1,12 @@
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { parseJson } from '../../../../apiserver/apimachinery/json/json.js';
-import { bufferSource } from '../../../store/backup/buffer-source.js';
-import { realCluster } from '../../../support/stores/etcd-snapshot.js';
-import { decodeKeyValue } from '../../../../store/state/codec.js';
-import { openBbolt } from '../../../../store/backup/bbolt-reader.js';
-import { protobufToJson } from '../../../../apiserver/storage/stored-protobuf.js';
-import { goJson } from '../../../../apiserver/apimachinery/json/go-json.js';
-import { createMemberReader } from '../../../../apiserver/apimachinery/json/member-reader.js';
+import { parseJson } from '../../../../apiserver/apimachinery/json/json.ts';
+import { bufferSource } from '../../../store/backup/buffer-source.ts';
+import { realCluster } from '../../../support/stores/etcd-snapshot.ts';
+import { decodeKeyValue } from '../../../../store/state/codec.ts';
+import { openBbolt } from '../../../../store/backup/bbolt-reader.ts';
+import { protobufToJson } from '../../../../apiserver/storage/stored-protobuf.ts';
+import { goJson } from '../../../../apiserver/apimachinery/json/go-json.ts';
+import { createMemberReader } from '../../../../apiserver/apimachinery/json/member-reader.ts';
 
 const read = (selection, text) => createMemberReader(selection)(Buffer.from(text));
 

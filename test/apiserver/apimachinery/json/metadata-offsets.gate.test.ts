@@ -1,10 +1,9 @@
-import { describe, expect, it, jest } from '@jest/globals';
 import * as fc from 'fast-check';
 import {
   metadataSpans,
   skipString,
-} from '../../../../apiserver/apimachinery/json/metadata-offsets.js';
-import { partialMetadata } from '../../../../apiserver/http/response/partial-metadata.js';
+} from '../../../../apiserver/apimachinery/json/metadata-offsets.ts';
+import { partialMetadata } from '../../../../apiserver/http/response/partial-metadata.ts';
 
 const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 const cut = (json: Buffer, [start, end]: readonly [number, number]): unknown =>

@@ -1,6 +1,5 @@
 // Tests field selector parsing and matching.
-import { describe, expect, it } from '@jest/globals';
-import { parseFieldSelector } from '../../../../apiserver/apimachinery/selectors/field-selector.js';
+import { parseFieldSelector } from '../../../../apiserver/apimachinery/selectors/field-selector.ts';
 
 describe('parseFieldSelector', () => {
   it('reads requirements and unescapes values', () => {

@@ -1,11 +1,10 @@
 // Tests label selector parsing and matching.
-import { describe, expect, it } from '@jest/globals';
-import { parseFieldSelector } from '../../../../apiserver/apimachinery/selectors/field-selector.js';
+import { parseFieldSelector } from '../../../../apiserver/apimachinery/selectors/field-selector.ts';
 import {
   labelSelectorFrom,
   parseLabelSelector,
   validateLabelSelector,
-} from '../../../../apiserver/apimachinery/selectors/label-selector.js';
+} from '../../../../apiserver/apimachinery/selectors/label-selector.ts';
 
 const web = { app: 'web', tier: 'front', size: '10' };
 

@@ -1,14 +1,13 @@
-import { expect, it } from '@jest/globals';
 import {
   getObjects,
   getStringMap,
   getStrings,
   listOrNull,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
+} from '../../../../apiserver/apimachinery/field-accessors.ts';
 import {
   formatBadValue,
   withSortedKeys,
-} from '../../../../apiserver/apimachinery/validation/field-error.js';
+} from '../../../../apiserver/apimachinery/validation/field-error.ts';
 
 it.each([
   ['an unset list', getObjects({}, 'versions'), 'null'],

@@ -1,5 +1,4 @@
 // Tests that name, key and IP validation matches apimachinery, including its messages.
-import { describe, expect, it } from '@jest/globals';
 import {
   cidrContains,
   cidrRange,
@@ -8,7 +7,7 @@ import {
   validateIp,
   parseCidr,
   parseIp,
-} from '../../../../apiserver/apimachinery/ip.js';
+} from '../../../../apiserver/apimachinery/ip.ts';
 import {
   checkName,
   validateConfigMapKey,
@@ -22,7 +21,7 @@ import {
   validatePortName,
   validateQualifiedName,
   validateWildcardDns1123Subdomain,
-} from '../../../../apiserver/apimachinery/validation/names.js';
+} from '../../../../apiserver/apimachinery/validation/names.ts';
 
 describe('names', () => {
   it('reports the upstream message for an invalid subdomain', () => {

@@ -1,12 +1,11 @@
 // Tests ObjectMeta validation on create and update.
-import { describe, expect, it } from '@jest/globals';
-import type { ObjectMeta } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { ObjectMeta } from '../../../../apiserver/apimachinery/kube-object.ts';
 import {
   validateFieldManager,
   validateObjectMeta,
   validateObjectMetaUpdate,
   type MetaRules,
-} from '../../../../apiserver/apimachinery/validation/object-meta.js';
+} from '../../../../apiserver/apimachinery/validation/object-meta.ts';
 
 const rules: MetaRules = { namespaced: true, nameKind: 'dns-subdomain', field: 'metadata' };
 const good: ObjectMeta = { name: 'a', namespace: 'default' };

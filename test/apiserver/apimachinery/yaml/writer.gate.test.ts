@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { load } from 'js-yaml';
-import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import { plainStrings, resolvedScalars } from '../yaml-cases.js';
+import type { Json } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { readDocuments } from '../../../../apiserver/apimachinery/manifest-reader.ts';
+import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.ts';
+import { plainStrings, resolvedScalars } from '../yaml-cases.ts';
 
 const readBack = (value: Json): unknown =>
   readDocuments(Buffer.from(stringifyYaml(value)))[0]?.value;

@@ -1,14 +1,13 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   parseYamlDocument,
   YamlSyntaxError,
-} from '../../../../apiserver/apimachinery/yaml/yaml.js';
+} from '../../../../apiserver/apimachinery/yaml/yaml.ts';
 import {
   acceptedDocuments,
   plainStrings,
   rejectedDocuments,
   resolvedScalars,
-} from '../yaml-cases.js';
+} from '../yaml-cases.ts';
 
 const parse = (text: string): unknown => parseYamlDocument(text);
 

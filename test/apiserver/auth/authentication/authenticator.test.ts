@@ -1,17 +1,16 @@
 // The order of the token authenticators and their audiences, without a connection.
 import { Socket } from 'node:net';
-import { describe, expect, it } from '@jest/globals';
-import { Authenticator } from '../../../../apiserver/auth/authentication/authenticator.js';
+import { Authenticator } from '../../../../apiserver/auth/authentication/authenticator.ts';
 import {
   parseTokenFile,
   StaticTokenAuthenticator,
-} from '../../../../apiserver/auth/authentication/bearer-token.js';
-import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../apiserver/auth/authentication/bearer-token.ts';
+import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 import { TLSSocket } from 'node:tls';
-import { getClientAddress } from '../../../../apiserver/auth/authentication/client-address.js';
-import { offeredProtocols } from '../../../../apiserver/auth/authentication/websocket-token.js';
+import { getClientAddress } from '../../../../apiserver/auth/authentication/client-address.ts';
+import { offeredProtocols } from '../../../../apiserver/auth/authentication/websocket-token.ts';
 
 /** `status` is the webhook's answer to each token that is not static. */
 function open(status = {}) {

@@ -1,14 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
-import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { parseSigningKey } from '../../../../apiserver/auth/authentication/service-account/keys.js';
-import { generatePrivateKey } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
+import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import { parseSigningKey } from '../../../../apiserver/auth/authentication/service-account/keys.ts';
+import { generatePrivateKey } from '../../../../apiserver/pki/certificates.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
 import {
   parseTokenFile,
   StaticTokenAuthenticator,
-} from '../../../../apiserver/auth/authentication/bearer-token.js';
-import { userOf } from '../attributes.js';
+} from '../../../../apiserver/auth/authentication/bearer-token.ts';
+import { userOf } from '../attributes.ts';
 
 describe('a token file', () => {
   it('maps each token to its user, UID and groups, and adds system:authenticated', () => {

@@ -1,10 +1,9 @@
 // Tests authentication with bootstrap tokens, and their expiry.
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { BootstrapTokenAuthenticator } from '../../../../apiserver/auth/authentication/bootstrap-token.js';
-import { createEntryGetter } from '../../../../apiserver/admission/listers.js';
-import { startControllers } from '../../../../controllers/registry.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { createControllerApi } from '../../../../cluster/server/create-controller-api.js';
+import { BootstrapTokenAuthenticator } from '../../../../apiserver/auth/authentication/bootstrap-token.ts';
+import { createEntryGetter } from '../../../../apiserver/admission/listers.ts';
+import { startControllers } from '../../../../controllers/registry.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { createControllerApi } from '../../../../cluster/server/create-controller-api.ts';
 
 let fixture: RestFixture;
 let tokens: BootstrapTokenAuthenticator;

@@ -1,17 +1,16 @@
-import { expect, it } from '@jest/globals';
 import {
   chainsToBundle,
   parsePemCertificates,
   presentedChainOf,
-} from '../../../../apiserver/auth/authentication/certificate-chain.js';
+} from '../../../../apiserver/auth/authentication/certificate-chain.ts';
 import {
   clientOf,
   root,
   sibling,
   team,
   validity,
-} from '../../../support/certificates/ca-hierarchy.js';
-import { createIntermediate } from '../../../support/certificates/intermediate-ca.js';
+} from '../../../support/certificates/ca-hierarchy.ts';
+import { createIntermediate } from '../../../support/certificates/intermediate-ca.ts';
 
 const bob = clientOf(team);
 const pems = {

@@ -1,11 +1,10 @@
 // Tests the groups that a user name implies.
-import { expect, it } from '@jest/globals';
 import {
   withAuthenticatedGroup,
   parseServiceAccountUsername,
   withImpliedGroups,
   groupsOrDefault,
-} from '../../../../apiserver/auth/authentication/implied-groups.js';
+} from '../../../../apiserver/auth/authentication/implied-groups.ts';
 
 it('parses a user name as a ServiceAccount only if the ServiceAccount name is valid', () => {
   const of = (name: string) => parseServiceAccountUsername(`system:serviceaccount:team:${name}`);

@@ -3,12 +3,11 @@ import { createHmac } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { exportSPKI } from 'jose';
-import { frozenClock } from '../../../support/clocks/frozen-clock.js';
-import { issuerKey, TestIssuer } from '../../../support/mock-servers/issuer.js';
-import { TestServer } from '../../../support/servers/running-server.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
+import { frozenClock } from '../../../support/clocks/frozen-clock.ts';
+import { issuerKey, TestIssuer } from '../../../support/mock-servers/issuer.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
 
 interface Review {
   readonly authenticated?: boolean;

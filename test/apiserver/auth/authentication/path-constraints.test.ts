@@ -1,9 +1,8 @@
 // The histories about authentication compare the other rules with kube-apiserver.
 import { X509Certificate } from 'node:crypto';
-import { expect, it } from '@jest/globals';
-import { meetsPathConstraints } from '../../../../apiserver/auth/authentication/path-constraints.js';
-import { octetString, oid, sequence } from '../../../../apiserver/pki/der-writer.js';
-import { issueCertificate } from '../../../support/certificates/certificate-traits.js';
+import { meetsPathConstraints } from '../../../../apiserver/auth/authentication/path-constraints.ts';
+import { octetString, oid, sequence } from '../../../../apiserver/pki/der-writer.ts';
+import { issueCertificate } from '../../../support/certificates/certificate-traits.ts';
 
 const extension = (id, ...bytes) => ({
   other: sequence(oid(id), octetString(Uint8Array.from(bytes))),

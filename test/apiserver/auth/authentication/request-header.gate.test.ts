@@ -4,19 +4,18 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../../cluster/index.js';
+import { startCluster, type Cluster } from '../../../../cluster/index.ts';
 import {
   createCa,
   createClientCertificate,
   type KeyPair,
-} from '../../../../apiserver/pki/certificates.js';
-import { systemTimeMs } from '../../../../runtime/time/clock.js';
-import * as hierarchy from '../../../support/certificates/ca-hierarchy.js';
-import { credentialsOf, start } from '../../../support/servers/cluster-in-process.js';
-import { createIntermediate } from '../../../support/certificates/intermediate-ca.js';
-import { FrontProxy } from '../../../../apiserver/auth/authentication/request-header.js';
-import { userOf } from '../attributes.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import { systemTimeMs } from '../../../../runtime/time/clock.ts';
+import * as hierarchy from '../../../support/certificates/ca-hierarchy.ts';
+import { credentialsOf, start } from '../../../support/servers/cluster-in-process.ts';
+import { createIntermediate } from '../../../support/certificates/intermediate-ca.ts';
+import { FrontProxy } from '../../../../apiserver/auth/authentication/request-header.ts';
+import { userOf } from '../attributes.ts';
 
 const hourMs = 3_600_000;
 const nowMs = systemTimeMs();

@@ -5,11 +5,10 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import type { Cluster, KubeObject } from '../../../../cluster/index.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { start } from '../../../support/servers/cluster-in-process.js';
-import { configMap, pod as podManifest } from '../../../support/objects/objects.js';
+import type { Cluster, KubeObject } from '../../../../cluster/index.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { start } from '../../../support/servers/cluster-in-process.ts';
+import { configMap, pod as podManifest } from '../../../support/objects/objects.ts';
 
 const robot = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
 const pod = (name: string, spec: object = {}) =>

@@ -8,17 +8,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.js';
+import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.ts';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../../apiserver/pki/certificates.js';
-import { yieldToEventLoop } from '../../../../runtime/scheduler/yield.js';
-import { WebhookClient } from '../../../../apiserver/webhook-client/webhook-client.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { TestServer } from '../../../support/servers/running-server.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import { yieldToEventLoop } from '../../../../runtime/scheduler/yield.ts';
+import { WebhookClient } from '../../../../apiserver/webhook-client/webhook-client.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
 
 interface Review {
   readonly apiVersion: string;

@@ -1,7 +1,6 @@
 // The exchange is from "Webhook Token Authentication" in the Kubernetes documentation.
-import { describe, expect, it } from '@jest/globals';
-import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { WebhookTokenAuthenticator } from '../../../../apiserver/auth/authentication/token-webhook.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 function open(respond, onError) {
   const reviews = [];

@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { X509Authenticator } from '../../../../apiserver/auth/authentication/x509.js';
+import { X509Authenticator } from '../../../../apiserver/auth/authentication/x509.ts';
 
 const uidAttribute = '1.3.6.1.4.1.57683.2';
 const validTo = 'Jan  1 00:00:00 2030 GMT';

@@ -1,8 +1,7 @@
 // The cases follow "Using ABAC Authorization" in the Kubernetes documentation. kube-apiserver 1.34
 // agrees on each subject, except for `*` beside a name, which compatibility.md lists.
-import { describe, expect, it } from '@jest/globals';
-import { AbacAuthorizer } from '../../../../apiserver/auth/authorization/abac.js';
-import { anonymousUser, attributesOf, userOf } from '../attributes.js';
+import { AbacAuthorizer } from '../../../../apiserver/auth/authorization/abac.ts';
+import { anonymousUser, attributesOf, userOf } from '../attributes.ts';
 
 const apiVersion = 'abac.authorization.kubernetes.io/v1beta1';
 const policy = (spec) => ({ apiVersion, kind: 'Policy', spec });

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { authorizationError } from '../../../../apiserver/auth/authorization/authorizer.js';
-import { deniedPermissionOf } from '../../../../apiserver/auth/authorization/denial.js';
-import { attributesOf } from '../attributes.js';
+import { authorizationError } from '../../../../apiserver/auth/authorization/authorizer.ts';
+import { deniedPermissionOf } from '../../../../apiserver/auth/authorization/denial.ts';
+import { attributesOf } from '../attributes.ts';
 
 it.each([
   ['get /metrics', 'forbidden: User "anna" cannot get path "/metrics": why', {}],

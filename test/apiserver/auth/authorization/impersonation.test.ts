@@ -1,14 +1,13 @@
 // The rules are those of KEP-5284. http/filters/impersonate.gate.test.ts tests them with RBAC.
-import { describe, expect, it, jest } from '@jest/globals';
 import {
   authorizeImpersonation,
   isAdministrator,
   requireAuthorized,
   withImpersonatorCheck,
-} from '../../../../apiserver/auth/authorization/impersonation.js';
-import { attributesOf, userOf } from '../attributes.js';
-import { deniedPermissionOf } from '../../../../apiserver/auth/authorization/denial.js';
-import { permitting } from '../../admission/plugins/admit.js';
+} from '../../../../apiserver/auth/authorization/impersonation.ts';
+import { attributesOf, userOf } from '../attributes.ts';
+import { deniedPermissionOf } from '../../../../apiserver/auth/authorization/denial.ts';
+import { permitting } from '../../admission/plugins/admit.ts';
 
 const allowing = (pattern) => ({
   authorize: ({ verb }) => ({ allowed: pattern.test(verb), reason: '' }),

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
 import {
   createLazySelectors,
   nameFromFieldSelector,
   requiresFieldValue,
-} from '../../../../apiserver/auth/authorization/request-selectors.js';
+} from '../../../../apiserver/auth/authorization/request-selectors.ts';
 
 it.each([
   ['list', 'metadata.name=web', 'web'],

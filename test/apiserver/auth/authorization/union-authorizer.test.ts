@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   alwaysAllow,
   alwaysDeny,
-} from '../../../../apiserver/auth/authorization/always-allow-deny.js';
-import { NodeAuthorizer } from '../../../../apiserver/auth/authorization/node/node-authorizer.js';
-import { UnionAuthorizer } from '../../../../apiserver/auth/authorization/union-authorizer.js';
-import { anonymousUser, attributesOf, userOf } from '../attributes.js';
+} from '../../../../apiserver/auth/authorization/always-allow-deny.ts';
+import { NodeAuthorizer } from '../../../../apiserver/auth/authorization/node/node-authorizer.ts';
+import { UnionAuthorizer } from '../../../../apiserver/auth/authorization/union-authorizer.ts';
+import { anonymousUser, attributesOf, userOf } from '../attributes.ts';
 
 const chainOf = (...modes) =>
   modes.map((mode, index) => ({ type: 'Test', name: `mode-${index}`, mode }));

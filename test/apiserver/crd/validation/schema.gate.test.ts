@@ -1,15 +1,14 @@
 // Compares CRD schema validation with responses recorded from kube-apiserver, and tests the limits
 // on very large schemas.
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { validateCrdSize, validateCrdSpec } from '../../../../apiserver/crd/validation/spec.js';
-import { customResourceDefinition } from '../../../../apiserver/crd/crd-strategy.js';
-import { maxFieldErrors } from '../../../../apiserver/apimachinery/validation/field-error.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
-import { keywordErrors } from '../../../../apiserver/schema/structural/structural-keywords.js';
-import { structuralErrors } from '../../../../apiserver/schema/structural/structural.js';
-import { crd, specOf } from '../../../controllers/crd-fixture.js';
+import { validateCrdSize, validateCrdSpec } from '../../../../apiserver/crd/validation/spec.ts';
+import { customResourceDefinition } from '../../../../apiserver/crd/crd-strategy.ts';
+import { maxFieldErrors } from '../../../../apiserver/apimachinery/validation/field-error.ts';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.ts';
+import { keywordErrors } from '../../../../apiserver/schema/structural/structural-keywords.ts';
+import { structuralErrors } from '../../../../apiserver/schema/structural/structural.ts';
+import { crd, specOf } from '../../../controllers/crd-fixture.ts';
 
 const recorded = new URL('../../../../../test/apiserver/crd/schema-answers.txt', import.meta.url);
 const root = 'spec.validation.openAPIV3Schema';

@@ -1,11 +1,10 @@
 // Tests the validation of CRD specs.
-import { describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { schemaWarnings } from '../../../../apiserver/crd/schema-warnings.js';
-import { defaultRelease } from '../../../../apiserver/releases/release.js';
-import { validateCrdSpec } from '../../../../apiserver/crd/validation/spec.js';
-import { customResourceDefinition } from '../../../../apiserver/crd/crd-strategy.js';
-import { crd, specOf, type CrdVersionOptions } from '../../../controllers/crd-fixture.js';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { schemaWarnings } from '../../../../apiserver/crd/schema-warnings.ts';
+import { defaultRelease } from '../../../../apiserver/releases/release.ts';
+import { validateCrdSpec } from '../../../../apiserver/crd/validation/spec.ts';
+import { customResourceDefinition } from '../../../../apiserver/crd/crd-strategy.ts';
+import { crd, specOf, type CrdVersionOptions } from '../../../controllers/crd-fixture.ts';
 
 /** Applies the defaults, as the server does before validation. */
 function defaulted(body: JsonObject): KubeObject {

@@ -1,11 +1,10 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from '@jest/globals';
-import { AuditRecord } from '../../../../apiserver/http/audit/audit-event.js';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
-import { startCluster } from '../../../../cluster/index.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { AuditRecord } from '../../../../apiserver/http/audit/audit-event.ts';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
+import { startCluster } from '../../../../cluster/index.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
 
 // Tests requestObject in audit events for different encodings and with omitManagedFields.
 describe('request and response bodies', () => {

@@ -4,13 +4,12 @@ import { Socket } from 'node:net';
 import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
-import { expect, it } from '@jest/globals';
-import { AuditLog } from '../../../../apiserver/http/audit/audit-log.js';
-import { compileAuditPolicy, defaultPolicy } from '../../../../apiserver/http/audit/policy.js';
-import { RequestContext } from '../../../../apiserver/http/request-context.js';
-import { audit } from '../../../../apiserver/http/filters/audit.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { AuditLog } from '../../../../apiserver/http/audit/audit-log.ts';
+import { compileAuditPolicy, defaultPolicy } from '../../../../apiserver/http/audit/policy.ts';
+import { RequestContext } from '../../../../apiserver/http/request-context.ts';
+import { audit } from '../../../../apiserver/http/filters/audit.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 interface Event {
   readonly responseObject?: { readonly data: string };

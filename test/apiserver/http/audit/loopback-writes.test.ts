@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { auditLoopbackWrites } from '../../../../apiserver/http/audit/loopback-writes.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { openMemoryLog } from './memory-log.js';
+import { auditLoopbackWrites } from '../../../../apiserver/http/audit/loopback-writes.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { openMemoryLog } from './memory-log.ts';
 
 const jobs = { group: 'batch', version: 'v1', plural: 'jobs' };
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };

@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
-import { AuditLog } from '../../../../apiserver/http/audit/audit-log.js';
-import { compileAuditPolicy } from '../../../../apiserver/http/audit/policy.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
+import { AuditLog } from '../../../../apiserver/http/audit/audit-log.ts';
+import { compileAuditPolicy } from '../../../../apiserver/http/audit/policy.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
 
 /** Returns an audit log whose policy has one rule, and the list that receives its events. */
 export function openMemoryLog(rule) {

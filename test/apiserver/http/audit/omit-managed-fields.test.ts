@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
 import {
   omitFromConverted,
   omitFromObject,
-} from '../../../../apiserver/http/audit/omit-managed-fields.js';
+} from '../../../../apiserver/http/audit/omit-managed-fields.ts';
 
 const managedFields = [{ manager: 'é' }];
 const encode = (value) => Buffer.from(JSON.stringify(value));

@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
 import {
   compileAuditPolicy,
   defaultPolicy,
   parseAuditPolicy,
-} from '../../../../apiserver/http/audit/policy.js';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+} from '../../../../apiserver/http/audit/policy.ts';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
 
 const ann = { name: 'ann', groups: ['dev', 'ops'] };
 const requests = {

@@ -1,6 +1,5 @@
 // The order and the omissions are in the API reference of the field sourceIPs.
-import { expect, it } from '@jest/globals';
-import { sourceIps } from '../../../../apiserver/http/audit/source-ips.js';
+import { sourceIps } from '../../../../apiserver/http/audit/source-ips.ts';
 
 const [a, b, c] = ['192.0.2.1', '192.0.2.2', '2001:db8::ffff:192.0.2.3'];
 const read = (forwarded, real, remoteAddress) =>

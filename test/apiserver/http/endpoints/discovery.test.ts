@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
 import { load } from 'js-yaml';
-import { Discovery } from '../../../../apiserver/http/endpoints/discovery.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
-import { kinds } from '../../../support/objects/kinds.js';
+import { Discovery } from '../../../../apiserver/http/endpoints/discovery.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
 
 interface Entry {
   name: string;

@@ -1,7 +1,6 @@
 // Tests authorization for /inspect/v1/changes and /inspect/v1/moment.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configMap } from '../../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { configMap } from '../../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 const bindings = `/apis/${rbac}/v1/namespaces/default/rolebindings`;

@@ -1,9 +1,8 @@
 import fs from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { TestServer } from '../../../support/servers/running-server.js';
-import { until } from '../../../support/until.js';
-import { useFiles } from '../../../support/use-files.js';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
+import { until } from '../../../support/until.ts';
+import { useFiles } from '../../../support/use-files.ts';
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1';
 const requests = [

@@ -1,12 +1,11 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
-import { describe, expect, it } from '@jest/globals';
-import { audit, withFailedAuthenticationAudit } from '../../../../apiserver/http/filters/audit.js';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
-import { RequestContext } from '../../../../apiserver/http/request-context.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { openMemoryLog } from '../audit/memory-log.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { audit, withFailedAuthenticationAudit } from '../../../../apiserver/http/filters/audit.ts';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
+import { RequestContext } from '../../../../apiserver/http/request-context.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { openMemoryLog } from '../audit/memory-log.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 function newRequest(url) {
   const request = Object.assign(new IncomingMessage(new Socket()), { url });

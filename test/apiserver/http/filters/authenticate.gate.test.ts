@@ -5,10 +5,9 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.js';
-import { systemTimeMs } from '../../../../runtime/time/clock.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.ts';
+import { systemTimeMs } from '../../../../runtime/time/clock.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
 
 let server: TestServer;
 

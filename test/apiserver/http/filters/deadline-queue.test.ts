@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { DeadlineQueue } from '../../../../apiserver/http/filters/deadline-queue.js';
-import { SlotArray } from '../../../../apiserver/http/filters/slot-array.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { DeadlineQueue } from '../../../../apiserver/http/filters/deadline-queue.ts';
+import { SlotArray } from '../../../../apiserver/http/filters/slot-array.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 describe('DeadlineQueue', () => {
   it('expires each deadline at its own time, with one timer for all', () => {

@@ -1,12 +1,11 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
-import { expect, it } from '@jest/globals';
-import { RequestContext } from '../../../../apiserver/http/request-context.js';
-import { setDeadline } from '../../../../apiserver/http/filters/deadline.js';
-import { statusReply } from '../../../../apiserver/http/filters/error-to-status.js';
-import { unauthorized } from '../../../../apiserver/apimachinery/api-error.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { RequestContext } from '../../../../apiserver/http/request-context.ts';
+import { setDeadline } from '../../../../apiserver/http/filters/deadline.ts';
+import { statusReply } from '../../../../apiserver/http/filters/error-to-status.ts';
+import { unauthorized } from '../../../../apiserver/apimachinery/api-error.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 function limitedCall(clock: SteppedClock): RequestContext {
   const request = new IncomingMessage(new Socket());

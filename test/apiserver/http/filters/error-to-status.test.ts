@@ -1,10 +1,9 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
-import { expect, it } from '@jest/globals';
-import { RequestContext } from '../../../../apiserver/http/request-context.js';
-import { failureReply } from '../../../../apiserver/http/filters/error-to-status.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { RequestContext } from '../../../../apiserver/http/request-context.ts';
+import { failureReply } from '../../../../apiserver/http/filters/error-to-status.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 it('an abort caused by a client disconnect maps to 504 and is not logged', () => {
   const request = new IncomingMessage(new Socket());

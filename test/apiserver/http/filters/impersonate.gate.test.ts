@@ -1,8 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { certificateRequest } from '../../../support/certificates/certificate-request.js';
-import { TestServer, type HttpResponse } from '../../../support/servers/running-server.js';
+import { certificateRequest } from '../../../support/certificates/certificate-request.ts';
+import { TestServer, type HttpResponse } from '../../../support/servers/running-server.ts';
 
 // Tests constrained impersonation (KEP-5284). Each test uses its own ServiceAccount with the rules
 // that it lists.

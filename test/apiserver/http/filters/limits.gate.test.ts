@@ -5,10 +5,9 @@ import { request } from 'node:https';
 import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
-import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.ts';
 
 let server: TestServer;
 

@@ -1,16 +1,15 @@
 // Tests how the APF filter acquires and releases seats and tracks in-flight requests.
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
-import { RequestContext } from '../../../../apiserver/http/request-context.js';
-import { priorityAndFairness } from '../../../../apiserver/http/filters/priority-and-fairness.js';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
-import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
-import { RequestMetrics } from '../../../../apiserver/http/filters/request-metrics.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
-import { createDefaultController } from '../flow-control/default-controller.js';
+import { FlowController } from '../../../../apiserver/http/flow-control/controller.ts';
+import { RequestContext } from '../../../../apiserver/http/request-context.ts';
+import { priorityAndFairness } from '../../../../apiserver/http/filters/priority-and-fairness.ts';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
+import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.ts';
+import { RequestMetrics } from '../../../../apiserver/http/filters/request-metrics.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
+import { createDefaultController } from '../flow-control/default-controller.ts';
 
 let fairness: FlowController;
 let metrics: RequestMetrics;

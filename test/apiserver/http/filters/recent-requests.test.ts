@@ -1,5 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { TestServer } from '../../../support/servers/running-server.js';
+import { TestServer } from '../../../support/servers/running-server.ts';
 
 let server: TestServer;
 

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   isLongRunning,
   parseRequestInfo,
-} from '../../../../apiserver/http/filters/request-info.js';
+} from '../../../../apiserver/http/filters/request-info.ts';
 
 const parse = (method: string, url: string) => {
   const [path = '', search = ''] = url.split('?');

@@ -1,6 +1,6 @@
-import { FlowCounters } from '../../../../apiserver/http/flow-control/counters.js';
-import { PriorityLevel } from '../../../../apiserver/http/flow-control/priority-level.js';
-import { SeatPool } from '../../../../apiserver/http/flow-control/seat-pool.js';
+import { FlowCounters } from '../../../../apiserver/http/flow-control/counters.ts';
+import { PriorityLevel } from '../../../../apiserver/http/flow-control/priority-level.ts';
+import { SeatPool } from '../../../../apiserver/http/flow-control/seat-pool.ts';
 
 /** Returns the state of a FlowController whose level "busy" has had each outcome of a request. */
 export function withBusyLevel() {

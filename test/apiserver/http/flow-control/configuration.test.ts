@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
 import {
   maxInFlightConfig,
   resolveFlowControlConfig,
-} from '../../../../apiserver/http/flow-control/configuration.js';
+} from '../../../../apiserver/http/flow-control/configuration.ts';
 
 const none = { levels: [], schemas: [] };
 const levelOf = (name, spec = {}) => ({ metadata: { name }, spec });

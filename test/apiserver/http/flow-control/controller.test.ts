@@ -1,14 +1,13 @@
 // Tests APF request classification, seat allocation and dispatch order.
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.ts';
 import {
   FlowController,
   type FlowControllerDeps,
-} from '../../../../apiserver/http/flow-control/controller.js';
-import { dealHand } from '../../../../apiserver/http/flow-control/shuffle-sharding.js';
-import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+} from '../../../../apiserver/http/flow-control/controller.ts';
+import { dealHand } from '../../../../apiserver/http/flow-control/shuffle-sharding.ts';
+import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
 
 const defaultObjects = bootstrapFlowControlObjects('');
 let stored: number;

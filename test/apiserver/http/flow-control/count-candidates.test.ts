@@ -1,6 +1,5 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { countCandidates } from '../../../../apiserver/http/flow-control/count-candidates.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import { countCandidates } from '../../../../apiserver/http/flow-control/count-candidates.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
 
 const resource = 'configmaps';
 const indexed = 'labelSelector=app%3D1';

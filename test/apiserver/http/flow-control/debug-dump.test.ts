@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { dumpReply } from '../../../../apiserver/http/flow-control/debug-dump.js';
-import { withBusyLevel } from './busy-level.js';
+import { dumpReply } from '../../../../apiserver/http/flow-control/debug-dump.ts';
+import { withBusyLevel } from './busy-level.ts';
 
 const clock = { now: () => Date.UTC(2026, 0, 1, 0, 0, 9), monotonic: () => 9000 };
 const at = (second) => `2026-01-01T00:00:0${second}Z`;

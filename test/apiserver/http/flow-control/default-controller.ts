@@ -1,5 +1,5 @@
-import { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
-import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { FlowController } from '../../../../apiserver/http/flow-control/controller.ts';
+import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.ts';
 
 /** Has a server's default seats and priority levels. `objects` counts what a list would scan. */
 export const createDefaultController = (objects) =>

@@ -1,8 +1,7 @@
 // Tests APF as clients see it: response headers, metrics and debug dumps.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
 
 const group = '/apis/flowcontrol.apiserver.k8s.io/v1';
 let server: TestServer;

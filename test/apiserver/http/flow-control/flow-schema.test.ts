@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
 import {
   compareFlowSchemas,
   readFlowSchema,
-} from '../../../../apiserver/http/flow-control/flow-schema.js';
+} from '../../../../apiserver/http/flow-control/flow-schema.ts';
 
 const users = {
   ann: { name: 'ann', groups: ['dev', 'ops'] },

@@ -1,8 +1,7 @@
 // The names, types and buckets are those of kube-apiserver.
-import { expect, it } from '@jest/globals';
-import { FlowCounters } from '../../../../apiserver/http/flow-control/counters.js';
-import { flowControlMetrics } from '../../../../apiserver/http/flow-control/metrics.js';
-import { withBusyLevel } from './busy-level.js';
+import { FlowCounters } from '../../../../apiserver/http/flow-control/counters.ts';
+import { flowControlMetrics } from '../../../../apiserver/http/flow-control/metrics.ts';
+import { withBusyLevel } from './busy-level.ts';
 
 const labels = { priority_level: 'busy', flow_schema: 'team' };
 

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { FlowCounters } from '../../../../apiserver/http/flow-control/counters.js';
-import { PriorityLevel } from '../../../../apiserver/http/flow-control/priority-level.js';
-import { SeatPool } from '../../../../apiserver/http/flow-control/seat-pool.js';
+import { FlowCounters } from '../../../../apiserver/http/flow-control/counters.ts';
+import { PriorityLevel } from '../../../../apiserver/http/flow-control/priority-level.ts';
+import { SeatPool } from '../../../../apiserver/http/flow-control/seat-pool.ts';
 
 function open(nominal, { isStrict = true, isExempt = false } = {}) {
   const pool = new SeatPool();

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { SeatPool } from '../../../../apiserver/http/flow-control/seat-pool.js';
+import { SeatPool } from '../../../../apiserver/http/flow-control/seat-pool.ts';
 
 const holderOf = ({ seatsUsed = 0, waiting = 0, ...limits }) => ({
   limits: { nominal: 5, lower: 2, upper: 20, ...limits },

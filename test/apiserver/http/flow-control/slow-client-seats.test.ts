@@ -1,10 +1,9 @@
 // Tests the eviction of slow uploads when other requests are waiting for seats.
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { slowClientThresholdMs } from '../../../../apiserver/http/flow-control/slow-client-seats.js';
-import type { FlowController } from '../../../../apiserver/http/flow-control/controller.js';
-import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
-import { createDefaultController } from './default-controller.js';
+import { slowClientThresholdMs } from '../../../../apiserver/http/flow-control/slow-client-seats.ts';
+import type { FlowController } from '../../../../apiserver/http/flow-control/controller.ts';
+import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.ts';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
+import { createDefaultController } from './default-controller.ts';
 
 const pods = '/api/v1/namespaces/default/pods';
 let fairness: FlowController;

@@ -1,10 +1,9 @@
 // Tests the APF work estimator, which computes seats before a request is decoded.
-import { expect, it } from '@jest/globals';
 import {
   estimateSeats,
   estimateWatchFanOutMs,
-} from '../../../../apiserver/http/flow-control/work-estimator.js';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+} from '../../../../apiserver/http/flow-control/work-estimator.ts';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
 
 it.each([
   ['', 10],

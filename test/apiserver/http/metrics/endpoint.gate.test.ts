@@ -1,10 +1,9 @@
 // Tests request metrics: upstream labels, no duplicate series and bounded cardinality.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { configMap, crd } from '../../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
-import { until } from '../../../support/until.js';
-import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { configMap, crd } from '../../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
+import { until } from '../../../support/until.ts';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.ts';
 
 let server: TestServer;
 

@@ -1,7 +1,6 @@
 // The OpenAPI v2 document, which kubectl and older clients read.
-import { describe, expect, it } from '@jest/globals';
 import { gunzipSync } from 'node:zlib';
-import { read, schemaName, type Tree, v2, withWidget } from '../openapi-documents.js';
+import { read, schemaName, type Tree, v2, withWidget } from '../openapi-documents.ts';
 
 describe('OpenAPI v2', () => {
   it('has the phrases that clients look for', async () => {

@@ -3,23 +3,22 @@ import { connect } from 'node:http2';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { openSpdy } from '../../../../apiserver/http/exec/spdy.js';
-import { openWebSocket } from '../../../../apiserver/http/exec/websocket.js';
-import { startCluster, type ClusterOptions } from '../../../../cluster/index.js';
-import { isGlobalUnicast } from '../../../../apiserver/rest/subresources/proxy-targets.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
+import { openSpdy } from '../../../../apiserver/http/exec/spdy.ts';
+import { openWebSocket } from '../../../../apiserver/http/exec/websocket.ts';
+import { startCluster, type ClusterOptions } from '../../../../cluster/index.ts';
+import { isGlobalUnicast } from '../../../../apiserver/rest/subresources/proxy-targets.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
 import {
   echoUpgrade,
   interceptConnections,
   startBackend,
   writeFiles,
-} from '../../../support/mock-servers/backend-server.js';
-import { clientOf, root, serverOf } from '../../../support/certificates/ca-hierarchy.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { Kubectl } from '../../../support/programs/kubectl.js';
-import { pod } from '../../../support/objects/objects.js';
-import { until } from '../../../support/until.js';
+} from '../../../support/mock-servers/backend-server.ts';
+import { clientOf, root, serverOf } from '../../../support/certificates/ca-hierarchy.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { Kubectl } from '../../../support/programs/kubectl.ts';
+import { pod } from '../../../support/objects/objects.ts';
+import { until } from '../../../support/until.ts';
 
 const [nodeIp, podIp] = ['192.0.2.1', '192.0.2.2'];
 const core = '/api/v1/namespaces/default';

@@ -1,9 +1,8 @@
 // The first list after a change serializes its entries in time slices of a few milliseconds.
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
-import { serializeEntries } from '../../../../apiserver/http/response/list-body.js';
-import { scheduler } from '../../../../runtime/scheduler/scheduler.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { serializeEntries } from '../../../../apiserver/http/response/list-body.ts';
+import { scheduler } from '../../../../runtime/scheduler/scheduler.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 /** Starts lists in which each entry takes a whole slice. */
 function startLists(count: number) {

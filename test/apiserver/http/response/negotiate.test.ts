@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   negotiate,
   negotiateStatus,
   Negotiator,
-} from '../../../../apiserver/http/response/negotiate.js';
+} from '../../../../apiserver/http/response/negotiate.ts';
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
 const table = 'application/json;as=Table;v=v1;g=meta.k8s.io';

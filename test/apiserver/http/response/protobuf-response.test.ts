@@ -1,21 +1,20 @@
 // Checks over HTTPS that protobuf responses have the same content as JSON responses.
 import { once } from 'node:events';
 import { get } from 'node:https';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   ProtobufCache,
   fullObjectEncoder,
-} from '../../../../apiserver/http/response/protobuf-cache.js';
-import { bodyOf } from '../../../../apiserver/schema/protobuf/encode.js';
-import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
-import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-reader.js';
-import { configMap } from '../../../support/objects/objects.js';
+} from '../../../../apiserver/http/response/protobuf-cache.ts';
+import { bodyOf } from '../../../../apiserver/schema/protobuf/encode.ts';
+import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.ts';
+import { decodeWireString, WireReader } from '../../../../runtime/protobuf/wire-reader.ts';
+import { configMap } from '../../../support/objects/objects.ts';
 import {
   configmaps,
   TestServer,
   type HttpResponse,
-} from '../../../support/servers/running-server.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+} from '../../../support/servers/running-server.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
 const metadataOnly = `${protobuf};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;

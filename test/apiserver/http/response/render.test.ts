@@ -1,18 +1,17 @@
-import { describe, expect, it } from '@jest/globals';
-import { ProtobufRenderer } from '../../../../apiserver/http/response/protobuf-response.js';
-import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
-import { StoredEntry } from '../../../../apiserver/storage/cache/entry.js';
+import { ProtobufRenderer } from '../../../../apiserver/http/response/protobuf-response.ts';
+import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.ts';
+import { StoredEntry } from '../../../../apiserver/storage/cache/entry.ts';
 import {
   render,
   type RenderTarget,
   type RenderDeps,
-} from '../../../../apiserver/http/response/render.js';
-import type { RequestContext } from '../../../../apiserver/http/request-context.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { kinds } from '../../../support/objects/kinds.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { countLoopIterationsUntil } from '../../rest/loop-iterations.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+} from '../../../../apiserver/http/response/render.ts';
+import type { RequestContext } from '../../../../apiserver/http/request-context.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { countLoopIterationsUntil } from '../../rest/loop-iterations.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 it('each Table of large objects takes its own event-loop iteration', async () => {
   const [resource] = builtInResources(kinds).filter(({ plural }) => plural === 'configmaps');

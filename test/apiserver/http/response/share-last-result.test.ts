@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { shareLastResult } from '../../../../apiserver/http/response/share-last-result.js';
+import { shareLastResult } from '../../../../apiserver/http/response/share-last-result.ts';
 
 describe('shareLastResult', () => {
   const [a, b, c] = ['a', 'b', 'c'].map((text) => Buffer.from(text));

@@ -1,4 +1,3 @@
-import { describe, expect, it, jest } from '@jest/globals';
 import {
   parseIncludeObject,
   tableChunks,
@@ -6,13 +5,13 @@ import {
   tableOfEvent,
   tableOfObject,
   type TableOptions,
-} from '../../../../apiserver/http/response/table.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { jsonToYaml, yamlList } from '../../../../apiserver/http/response/yaml-body.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import type { Resource } from '../../../../apiserver/kinds/resource.js';
-import { kinds } from '../../../support/objects/kinds.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+} from '../../../../apiserver/http/response/table.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { jsonToYaml, yamlList } from '../../../../apiserver/http/response/yaml-body.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import type { Resource } from '../../../../apiserver/kinds/resource.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const tableOfList = (...args: Parameters<typeof tableChunks>): Uint8Array =>
   Buffer.concat([...tableChunks(...args)]);

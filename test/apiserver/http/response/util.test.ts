@@ -1,7 +1,6 @@
 // Tests waiting for a response stream to drain or close.
 import { Writable } from 'node:stream';
-import { expect, it } from '@jest/globals';
-import { waitForDrain } from '../../../../apiserver/http/response/util.js';
+import { waitForDrain } from '../../../../apiserver/http/response/util.ts';
 
 it('resolves when the client disconnects with an error', async () => {
   const response = new Writable({ write: () => undefined });

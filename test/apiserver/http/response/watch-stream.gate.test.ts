@@ -1,9 +1,8 @@
 // Tests watches over HTTPS.
 import { once } from 'node:events';
 import { request } from 'node:https';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { configMap } from '../../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { configMap } from '../../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
 
 let server: TestServer;
 

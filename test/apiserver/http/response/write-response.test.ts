@@ -4,13 +4,12 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { connect, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
-import { writeReply } from '../../../../apiserver/http/response/write-response.js';
-import { RequestContext, type Output } from '../../../../apiserver/http/request-context.js';
-import type { OutputLimits } from '../../../../apiserver/http/response/stream-output.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { writeReply } from '../../../../apiserver/http/response/write-response.ts';
+import { RequestContext, type Output } from '../../../../apiserver/http/request-context.ts';
+import type { OutputLimits } from '../../../../apiserver/http/response/stream-output.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 it('writes a large body in chunks and waits for the client', async () => {
   const server = createServer().listen(0, '127.0.0.1');

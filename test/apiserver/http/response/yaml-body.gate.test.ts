@@ -1,17 +1,16 @@
 // A YAML response must be accepted as a request body, whatever characters it contains.
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import {
   indentBytes,
   indentChunks,
   indentParts,
-} from '../../../../apiserver/http/response/json-body.js';
-import { listBody, listParts } from '../../../../apiserver/http/response/list-body.js';
-import { yamlList, jsonToYaml } from '../../../../apiserver/http/response/yaml-body.js';
-import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { ListPage } from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import { decodeBody } from '../../../../apiserver/schema/decode.js';
+} from '../../../../apiserver/http/response/json-body.ts';
+import { listBody, listParts } from '../../../../apiserver/http/response/list-body.ts';
+import { yamlList, jsonToYaml } from '../../../../apiserver/http/response/yaml-body.ts';
+import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { ListPage } from '../../../../apiserver/storage/cache/watch-cache-types.ts';
+import { decodeBody } from '../../../../apiserver/schema/decode.ts';
 
 const bytes = (value: JsonObject): Uint8Array => Buffer.from(JSON.stringify(value));
 const throughYaml = (value: JsonObject): JsonObject =>

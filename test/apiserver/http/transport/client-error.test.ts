@@ -4,12 +4,11 @@ import { Server } from 'node:https';
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
 import {
   handleClientError,
   handleClientErrors,
-} from '../../../../apiserver/http/transport/client-error.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../apiserver/http/transport/client-error.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 it.each([
   ['HPE_INVALID_METHOD', 'HTTP/1.1 400 Bad Request'],

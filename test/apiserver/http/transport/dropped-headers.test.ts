@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { DroppedHeaderDetector } from '../../../../apiserver/http/transport/dropped-headers.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { Http2Client } from '../../../support/clients/http2-client.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { DroppedHeaderDetector } from '../../../../apiserver/http/transport/dropped-headers.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { Http2Client } from '../../../support/clients/http2-client.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
 
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 

@@ -3,11 +3,11 @@
 // that response forever, in which case the test kills this process.
 import { connect } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Listener } from '../../../../apiserver/http/transport/listener.js';
-import type { RequestContext, Reply } from '../../../../apiserver/http/request-context.js';
-import { createCa } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { Listener } from '../../../../apiserver/http/transport/listener.ts';
+import type { RequestContext, Reply } from '../../../../apiserver/http/request-context.ts';
+import { createCa } from '../../../../apiserver/pki/certificates.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const nowMs = systemClock.now();
 const day = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 };

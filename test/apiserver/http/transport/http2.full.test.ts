@@ -5,10 +5,9 @@ import { constants } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { Http2Client, readLines } from '../../../support/clients/http2-client.js';
-import { configMap } from '../../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
+import { Http2Client, readLines } from '../../../support/clients/http2-client.ts';
+import { configMap } from '../../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
 
 let server: TestServer;
 let client: Http2Client;

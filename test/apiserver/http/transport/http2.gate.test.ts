@@ -2,18 +2,17 @@
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { textReply } from '../../../../apiserver/http/response/util.js';
-import { Listener } from '../../../../apiserver/http/transport/listener.js';
-import { createCa } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { Http2Client } from '../../../support/clients/http2-client.js';
-import { configMap } from '../../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
-import { until } from '../../../support/until.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { textReply } from '../../../../apiserver/http/response/util.ts';
+import { Listener } from '../../../../apiserver/http/transport/listener.ts';
+import { createCa } from '../../../../apiserver/pki/certificates.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { Http2Client } from '../../../support/clients/http2-client.ts';
+import { configMap } from '../../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.ts';
+import { until } from '../../../support/until.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
   const hook = await startWebhook(() => ({ allowed: false, status: { code: 700, message: 'no' } }));

@@ -5,10 +5,9 @@ import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { configMap } from '../../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
-import { hasTcpKeepAlive } from '../../../support/network/system-connections.js';
+import { configMap } from '../../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
+import { hasTcpKeepAlive } from '../../../support/network/system-connections.ts';
 
 // Tests persistent HTTP/1.1 connections and streamed responses.
 describe('connections', () => {

@@ -4,13 +4,12 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect as connectTcp, Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { describe, expect, it } from '@jest/globals';
-import type { Output } from '../../../../apiserver/http/request-context.js';
-import { Listener } from '../../../../apiserver/http/transport/listener.js';
-import { bridgeSocket } from '../../../../apiserver/http/transport/socket-bridge.js';
-import { createCa } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import type { Output } from '../../../../apiserver/http/request-context.ts';
+import { Listener } from '../../../../apiserver/http/transport/listener.ts';
+import { bridgeSocket } from '../../../../apiserver/http/transport/socket-bridge.ts';
+import { createCa } from '../../../../apiserver/pki/certificates.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const nowMs = systemClock.now();
 const config = {

@@ -1,10 +1,9 @@
 import { createPrivateKey } from 'node:crypto';
 import { Duplex } from 'node:stream';
 import { connect, createServer } from 'node:tls';
-import { expect, it } from '@jest/globals';
-import { discardStaleTlsErrors } from '../../../../apiserver/http/transport/stale-tls-errors.js';
-import { issueCertificate } from '../../../support/certificates/certificate-traits.js';
-import { onTestFinished } from '../../../support/cleanup.js';
+import { discardStaleTlsErrors } from '../../../../apiserver/http/transport/stale-tls-errors.ts';
+import { issueCertificate } from '../../../support/certificates/certificate-traits.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
 
 /** Connects a client in memory, and splits each of its writes. */
 function connectSplit(ca, { cert, key }) {

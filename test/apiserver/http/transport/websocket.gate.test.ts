@@ -4,11 +4,10 @@ import { Agent, request, type RequestOptions } from 'node:https';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
-import { expect, it } from '@jest/globals';
 import { WebSocket } from 'ws';
-import type { Cluster } from '../../../../cluster/index.js';
-import { credentialsOf, start } from '../../../support/servers/cluster-in-process.js';
-import { configMap, pod } from '../../../support/objects/objects.js';
+import type { Cluster } from '../../../../cluster/index.ts';
+import { credentialsOf, start } from '../../../support/servers/cluster-in-process.ts';
+import { configMap, pod } from '../../../support/objects/objects.ts';
 
 const watchPath = '/api/v1/namespaces/default/configmaps?watch=true&fieldSelector=metadata.name=a';
 const upgrade = {

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { localApiServices } from '../../../../apiserver/kinds/apiregistration/local-api-services.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
-import { kinds } from '../../../support/objects/kinds.js';
+import { localApiServices } from '../../../../apiserver/kinds/apiregistration/local-api-services.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
 
 const now = '2026-01-01T00:00:00Z';
 const services = localApiServices(new ResourceRegistry(builtInResources(kinds)), now);

@@ -1,13 +1,12 @@
 // A ReplicaSet must keep the template that its Deployment stored under an earlier version.
 // Otherwise the Deployment controller would create ReplicaSets endlessly.
-import { expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { defaultRelease } from '../../../../apiserver/releases/release.js';
-import { dropDisabledFields } from '../../../../apiserver/rest/release-rules.js';
-import { kubernetesTypes } from '../../../../apiserver/schema/type-registry.js';
-import { kinds } from '../../../support/objects/kinds.js';
-import { created, objectOf } from '../support.js';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { defaultRelease } from '../../../../apiserver/releases/release.ts';
+import { dropDisabledFields } from '../../../../apiserver/rest/release-rules.ts';
+import { kubernetesTypes } from '../../../../apiserver/schema/type-registry.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
+import { created, objectOf } from '../support.ts';
 
 const sets = builtInResources(kinds).find(({ kind }) => kind === 'ReplicaSet')?.strategy ?? {};
 const replicaSetOwnedBy = (kind: string): KubeObject => {

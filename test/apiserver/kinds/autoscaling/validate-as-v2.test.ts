@@ -1,8 +1,7 @@
 // Tests the annotations in which autoscaling/v1 carries the fields that only v2 has. One
 // undecodable stored value would prevent a controller from listing any HPA.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
 
 let fixture: RestFixture;
 beforeAll(async () => {

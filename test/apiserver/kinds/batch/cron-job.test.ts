@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { validateSchedule } from '../../../../apiserver/kinds/batch/cron-job/schedule.js';
-import { created, createErrors, expectErrors, objectOf, strategyOf } from '../support.js';
+import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { validateSchedule } from '../../../../apiserver/kinds/batch/cron-job/schedule.ts';
+import { created, createErrors, expectErrors, objectOf, strategyOf } from '../support.ts';
 
 const once: JsonObject = {
   containers: [{ name: 'web', image: 'nginx:1.27' }],

@@ -1,7 +1,6 @@
 // Tests Job defaults, labels and validation.
-import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { cloneJson } from '../../../../apiserver/apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
 import {
   created,
   createErrors,
@@ -13,7 +12,7 @@ import {
   template,
   updateErrors,
   type Change,
-} from '../support.js';
+} from '../support.ts';
 
 const once = { ...template, spec: { ...(template['spec'] as JsonObject), restartPolicy: 'Never' } };
 

@@ -1,7 +1,6 @@
 // The messages are those of kube-apiserver 1.34.3 for certificates.k8s.io/v1beta1.
-import { expect, it } from '@jest/globals';
-import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.js';
-import { causesOf, cluster137, grant } from '../../../support/servers/cluster-137.js';
+import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.ts';
+import { causesOf, cluster137, grant } from '../../../support/servers/cluster-137.ts';
 
 const cluster = cluster137();
 const validity = { notBeforeMs: 0, notAfterMs: Date.UTC(2049, 0) };

@@ -1,12 +1,11 @@
 // The messages are those of kube-apiserver 1.34.3 for certificates.k8s.io/v1alpha1, except those
 // about stubPKCS10Request and annotations, which that version lacks.
 import { createPublicKey } from 'node:crypto';
-import { beforeAll, expect, it } from '@jest/globals';
-import { pemBlocks } from '../../../../apiserver/apimachinery/pem.js';
-import { formatTime } from '../../../../apiserver/apimachinery/time.js';
-import { createCa, signPublicKey } from '../../../../apiserver/pki/certificates.js';
-import { certificateRequest } from '../../../support/certificates/certificate-request.js';
-import { causesOf, cluster137, grant } from '../../../support/servers/cluster-137.js';
+import { pemBlocks } from '../../../../apiserver/apimachinery/pem.ts';
+import { formatTime } from '../../../../apiserver/apimachinery/time.ts';
+import { createCa, signPublicKey } from '../../../../apiserver/pki/certificates.ts';
+import { certificateRequest } from '../../../support/certificates/certificate-request.ts';
+import { causesOf, cluster137, grant } from '../../../support/servers/cluster-137.ts';
 
 const cluster = cluster137({
   authorizationMode: ['Node', 'RBAC'],

@@ -1,9 +1,8 @@
 // Tests table cells that combine several fields.
-import { describe, expect, it } from '@jest/globals';
-import { cellValueAt } from '../../../../apiserver/kinds/columns/duration.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { kinds } from '../../../support/objects/kinds.js';
+import { cellValueAt } from '../../../../apiserver/kinds/columns/duration.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
 
 const resources = builtInResources(kinds);
 

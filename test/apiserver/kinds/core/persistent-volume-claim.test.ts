@@ -1,9 +1,8 @@
 // Tests dataSource and dataSourceRef, which are synchronized in a PVC but not in a volume claim
 // template, and updates to the storage class of a PVC.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { storeAsIs } from '../../rest/store-as-is.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { storeAsIs } from '../../rest/store-as-is.ts';
 
 let fixture: RestFixture;
 beforeAll(async () => {

@@ -1,8 +1,7 @@
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/field-selectors/#list-of-supported-fields
-import { expect, it } from '@jest/globals';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { kinds } from '../../../support/objects/kinds.js';
-import { set } from '../support.js';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
+import { set } from '../support.ts';
 
 const resources = builtInResources(kinds);
 const fieldsOf = (name) => resources.find(({ plural }) => plural === name).selectableFields;

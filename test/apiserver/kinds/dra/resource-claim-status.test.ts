@@ -1,8 +1,7 @@
 // Tests the validation of ResourceClaim status.
-import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { created, lines, objectOf, set, strategyOf } from '../support.js';
+import { cloneJson } from '../../../../apiserver/apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { created, lines, objectOf, set, strategyOf } from '../support.ts';
 
 const claims = strategyOf('resourceclaims.resource.k8s.io');
 const device = { driver: 'x.y', pool: 'a/b', device: 'd' };

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { createErrors, objectOf, strategyOf } from '../support.js';
+import { createErrors, objectOf, strategyOf } from '../support.ts';
 
 it.each([
   ['10.9.8.0/24', undefined],

@@ -1,8 +1,7 @@
 // Checks that deprecation warnings match those of kube-apiserver.
-import { expect, it } from '@jest/globals';
-import { defaultRelease } from '../../../../apiserver/releases/release.js';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { objectOf, strategyOf, template } from '../support.js';
+import { defaultRelease } from '../../../../apiserver/releases/release.ts';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { objectOf, strategyOf, template } from '../support.ts';
 
 const annotated = (...names: readonly string[]): JsonObject => ({
   metadata: { annotations: Object.fromEntries(names.map((name) => [name, 'x'])) },

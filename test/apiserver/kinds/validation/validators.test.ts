@@ -1,7 +1,6 @@
 // Tests the validator combinators that the built-in kinds use.
-import { describe, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { notBoth, exactlyOneOf } from '../../../../apiserver/kinds/validation/union-validators.js';
+import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { notBoth, exactlyOneOf } from '../../../../apiserver/kinds/validation/union-validators.ts';
 import {
   type FieldValidator,
   objectValidator,
@@ -15,8 +14,8 @@ import {
   reportAs,
   evenIfUnset,
   unique,
-} from '../../../../apiserver/kinds/validation/validators.js';
-import { ValidationContext } from '../../../../apiserver/kinds/validation/validation-context.js';
+} from '../../../../apiserver/kinds/validation/validators.ts';
+import { ValidationContext } from '../../../../apiserver/kinds/validation/validation-context.ts';
 import {
   atLeast,
   maxBytes,
@@ -24,8 +23,8 @@ import {
   notNegative,
   oneOf,
   portNumber,
-} from '../../../../apiserver/kinds/validation/value-validators.js';
-import { lines, objectOf } from '../support.js';
+} from '../../../../apiserver/kinds/validation/value-validators.ts';
+import { lines, objectOf } from '../support.ts';
 
 function validate(type: FieldValidator, value: Json): string[] {
   const ctx = new ValidationContext(undefined);

@@ -1,11 +1,10 @@
 // Tests server-side apply as sequences of writes and the field ownership after each.
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { applyConfiguration } from '../../../../apiserver/patch/managed-fields/apply.js';
-import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.js';
-import { typeNamed } from '../kubernetes-types.js';
+import { anything } from '../../../../apiserver/apimachinery/compiled-type.ts';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { applyConfiguration } from '../../../../apiserver/patch/managed-fields/apply.ts';
+import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.ts';
+import { typeNamed } from '../kubernetes-types.ts';
 import {
   configMap,
   containers,
@@ -13,8 +12,8 @@ import {
   catchApiError,
   Script,
   runToCompletion,
-} from '../script.js';
-import { entry, managed } from './entries.js';
+} from '../script.ts';
+import { entry, managed } from './entries.ts';
 
 describe('applying a configuration', () => {
   it('creates the object and owns its leaves', () => {

@@ -1,18 +1,17 @@
 // Tests which fields differ between two versions of an object.
-import { describe, expect, it, jest } from '@jest/globals';
-import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
-import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
+import type { Json } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.ts';
 import {
   compareField,
   compareValues,
   type Comparison,
-} from '../../../../apiserver/patch/managed-fields/compare-values.js';
-import { pathsOf, type FieldSet } from '../../../../apiserver/patch/managed-fields/field-set.js';
-import { displayPath } from '../../../../apiserver/patch/managed-fields/path-element.js';
-import { customType, podType } from '../kubernetes-types.js';
-import { describeSet } from '../script.js';
-import { nest } from '../sizes.js';
-import { topologies } from './topologies.js';
+} from '../../../../apiserver/patch/managed-fields/compare-values.ts';
+import { pathsOf, type FieldSet } from '../../../../apiserver/patch/managed-fields/field-set.ts';
+import { displayPath } from '../../../../apiserver/patch/managed-fields/path-element.ts';
+import { customType, podType } from '../kubernetes-types.ts';
+import { describeSet } from '../script.ts';
+import { nest } from '../sizes.ts';
+import { topologies } from './topologies.ts';
 
 /** Formats a comparison with `+` for added, `~` for modified and `-` for removed paths. */
 const formatComparison = ({ added, modified, removed }: Comparison): string =>

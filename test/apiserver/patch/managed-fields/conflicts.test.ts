@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { conflictError } from '../../../../apiserver/patch/managed-fields/conflicts.js';
+import { conflictError } from '../../../../apiserver/patch/managed-fields/conflicts.ts';
 
 it('conflictError counts all conflicts, but stops listing them after 128 KiB', () => {
   const fields = Object.fromEntries([...'abc'].map((letter) => [`f:${letter.repeat(70_000)}`, {}]));

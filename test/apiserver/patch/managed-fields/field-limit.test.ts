@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { checkFieldLimit } from '../../../../apiserver/patch/managed-fields/field-limit.js';
-import { podType } from '../kubernetes-types.js';
-import { range } from '../sizes.js';
-import { topologies } from './topologies.js';
+import { checkFieldLimit } from '../../../../apiserver/patch/managed-fields/field-limit.ts';
+import { podType } from '../kubernetes-types.ts';
+import { range } from '../sizes.ts';
+import { topologies } from './topologies.ts';
 
 const names = Array.from({ length: 100_001 }, (_, index) => String(index));
 const pod = (metadata, spec = {}) => ({ apiVersion: 'v1', kind: 'Pod', metadata, spec });

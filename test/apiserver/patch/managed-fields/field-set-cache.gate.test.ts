@@ -1,21 +1,20 @@
 // Tests the cache of field sets for new objects, which is keyed by object shape. Results must not
 // depend on earlier objects.
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { parseJson } from '../../../../apiserver/apimachinery/json/json.js';
+import { parseJson } from '../../../../apiserver/apimachinery/json/json.ts';
 import type {
   Json,
   JsonObject,
   KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Type } from '../../../../apiserver/apimachinery/compiled-type.js';
-import { getCreatedFields } from '../../../../apiserver/patch/managed-fields/field-set-cache.js';
-import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
-import { stripUnownedFields } from '../../../../apiserver/patch/managed-fields/ownership.js';
-import { collectGarbage } from '../../../support/garbage.js';
-import { customType, podType } from '../kubernetes-types.js';
-import { range, mapOf } from '../sizes.js';
-import { topologies } from './topologies.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Type } from '../../../../apiserver/apimachinery/compiled-type.ts';
+import { getCreatedFields } from '../../../../apiserver/patch/managed-fields/field-set-cache.ts';
+import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.ts';
+import { stripUnownedFields } from '../../../../apiserver/patch/managed-fields/ownership.ts';
+import { collectGarbage } from '../../../support/garbage.ts';
+import { customType, podType } from '../kubernetes-types.ts';
+import { range, mapOf } from '../sizes.ts';
+import { topologies } from './topologies.ts';
 
 const scalars = fc.constantFrom<Json>('a', 'b', 1, true, null);
 const { any } = fc.letrec<{ any: Json }>((tie) => ({

@@ -1,6 +1,5 @@
-import { describe, expect, it, jest } from '@jest/globals';
 import * as fc from 'fast-check';
-import { describeSet } from '../script.js';
+import { describeSet } from '../script.ts';
 import {
   difference,
   equalSets,
@@ -16,13 +15,13 @@ import {
   type MutableFieldSet,
   type Path,
   emptySet,
-} from '../../../../apiserver/patch/managed-fields/field-set.js';
+} from '../../../../apiserver/patch/managed-fields/field-set.ts';
 import {
   keyElement,
   valueElement,
-} from '../../../../apiserver/patch/managed-fields/path-element.js';
-import { parseFieldsV1, toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
-import { mapOf } from '../sizes.js';
+} from '../../../../apiserver/patch/managed-fields/path-element.ts';
+import { parseFieldsV1, toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.ts';
+import { mapOf } from '../sizes.ts';
 
 const element = fc.oneof(
   fc.constantFrom('a', 'b', 'c').map((name) => `f:${name}`),

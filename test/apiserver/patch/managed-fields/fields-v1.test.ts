@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { parseFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
-import { nest } from '../sizes.js';
+import { parseFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.ts';
+import { nest } from '../sizes.ts';
 
 it.each([undefined, null, { '.': {} }, { 'f:a': undefined }])('%j has no fields', (fields) => {
   expect(parseFieldsV1(fields)).toStrictEqual({});

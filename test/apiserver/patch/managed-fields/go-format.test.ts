@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { goValue, goType } from '../../../../apiserver/patch/managed-fields/go-format.js';
+import { goValue, goType } from '../../../../apiserver/patch/managed-fields/go-format.ts';
 
 it.each([
   [null, '<nil>', 'nil'],

@@ -1,19 +1,18 @@
 // Tests objects near the request size limit. Each test takes under a second, but would take minutes
 // if the work were quadratic in the number of fields.
-import { describe, expect, it } from '@jest/globals';
-import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.ts';
 import type {
   Json,
   JsonObject,
   KubeObject,
   ManagedFieldsEntry,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
-import { podType } from '../kubernetes-types.js';
-import { configMap, deployment, catchApiError, Script } from '../script.js';
-import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.js';
-import { childElements } from '../../../../apiserver/patch/managed-fields/field-set.js';
-import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import { anything } from '../../../../apiserver/apimachinery/compiled-type.ts';
+import { podType } from '../kubernetes-types.ts';
+import { configMap, deployment, catchApiError, Script } from '../script.ts';
+import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.ts';
+import { childElements } from '../../../../apiserver/patch/managed-fields/field-set.ts';
+import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.ts';
 
 const count = 20_000;
 const makeFields = (value: string, length = count): Record<string, string> =>

@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
 import {
   refreshLastApplied,
   fieldsOfLastApplied,
   lastAppliedAnnotation,
-} from '../../../../apiserver/patch/managed-fields/last-applied.js';
-import { configMapType } from '../kubernetes-types.js';
+} from '../../../../apiserver/patch/managed-fields/last-applied.ts';
+import { configMapType } from '../kubernetes-types.ts';
 
 it.each([
   [0, true],

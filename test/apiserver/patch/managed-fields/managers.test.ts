@@ -1,4 +1,3 @@
-import { expect, it } from '@jest/globals';
 import {
   managerId,
   decodeClientManagers,
@@ -7,9 +6,9 @@ import {
   capUpdateManagers,
   withFields,
   buildManagedFieldsEntry,
-} from '../../../../apiserver/patch/managed-fields/managers.js';
-import { range } from '../sizes.js';
-import { entry } from './entries.js';
+} from '../../../../apiserver/patch/managed-fields/managers.ts';
+import { range } from '../sizes.ts';
+import { entry } from './entries.ts';
 
 it.each([
   [['', 'Apply', ''], { operation: 'Apply' }],

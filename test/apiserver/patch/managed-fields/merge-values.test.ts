@@ -1,16 +1,15 @@
 // Tests the object that results from server-side apply: merge order and pruning.
-import { describe, expect, it } from '@jest/globals';
 import type {
   Json,
   JsonObject,
   KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
-import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
-import { mergeValues } from '../../../../apiserver/patch/managed-fields/merge-values.js';
-import { customType } from '../kubernetes-types.js';
-import { Script } from '../script.js';
-import { topologies } from './topologies.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.ts';
+import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.ts';
+import { mergeValues } from '../../../../apiserver/patch/managed-fields/merge-values.ts';
+import { customType } from '../kubernetes-types.ts';
+import { Script } from '../script.ts';
+import { topologies } from './topologies.ts';
 
 const specType = (properties: Record<string, SchemaNode>): Type =>
   customType({ type: 'object', properties: { spec: { type: 'object', properties } } });

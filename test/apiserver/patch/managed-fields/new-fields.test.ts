@@ -1,13 +1,12 @@
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Type } from '../../../../apiserver/apimachinery/compiled-type.js';
-import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.js';
-import { union } from '../../../../apiserver/patch/managed-fields/field-set.js';
-import { toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
-import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
-import { customType, deploymentType, podType } from '../kubernetes-types.js';
-import { topologies } from './topologies.js';
+import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { Type } from '../../../../apiserver/apimachinery/compiled-type.ts';
+import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.ts';
+import { union } from '../../../../apiserver/patch/managed-fields/field-set.ts';
+import { toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.ts';
+import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.ts';
+import { customType, deploymentType, podType } from '../kubernetes-types.ts';
+import { topologies } from './topologies.ts';
 
 const text = fc.constantFrom('a', 'b', '<', 'é', '\u{1f600}', '\uffee');
 const names = fc.constantFrom(

@@ -1,7 +1,6 @@
 // Tests that non-pointer Go structs have no owner. The expected results are those of a real
 // kube-apiserver.
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../cluster/testing/index.js';
+import { testCluster } from '../../../../cluster/testing/index.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,11 +1,10 @@
-import { expect, it } from '@jest/globals';
 import {
   computeFingerprint,
   matchesFingerprint,
-} from '../../../../apiserver/patch/managed-fields/object-fingerprint.js';
-import { podType } from '../kubernetes-types.js';
-import { range, mapOf } from '../sizes.js';
-import { topologies } from './topologies.js';
+} from '../../../../apiserver/patch/managed-fields/object-fingerprint.ts';
+import { podType } from '../kubernetes-types.ts';
+import { range, mapOf } from '../sizes.ts';
+import { topologies } from './topologies.ts';
 
 const matches = (type, a, b) => matchesFingerprint(structuredClone(b), computeFingerprint(type, a));
 

@@ -1,12 +1,11 @@
 // Stored values need not fit their type, because a CRD's schema can change.
-import { expect, it } from '@jest/globals';
-import { appliedFields } from '../../../../apiserver/patch/managed-fields/applied-fields.js';
-import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.js';
-import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
-import { allFields, sortedKeys } from '../../../../apiserver/patch/managed-fields/owned-fields.js';
-import { describeSet } from '../script.js';
-import { mapOf } from '../sizes.js';
-import { topologies } from './topologies.js';
+import { appliedFields } from '../../../../apiserver/patch/managed-fields/applied-fields.ts';
+import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.ts';
+import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.ts';
+import { allFields, sortedKeys } from '../../../../apiserver/patch/managed-fields/owned-fields.ts';
+import { describeSet } from '../script.ts';
+import { mapOf } from '../sizes.ts';
+import { topologies } from './topologies.ts';
 
 const list = (set) => describeSet(set).replaceAll('\n', ' ');
 

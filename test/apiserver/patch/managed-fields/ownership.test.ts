@@ -1,9 +1,8 @@
-import { expect, it, jest } from '@jest/globals';
-import { fieldSetFromPaths } from '../../../../apiserver/patch/managed-fields/field-set.js';
+import { fieldSetFromPaths } from '../../../../apiserver/patch/managed-fields/field-set.ts';
 import {
   removeFromOtherManagers,
   findConflicts,
-} from '../../../../apiserver/patch/managed-fields/ownership.js';
+} from '../../../../apiserver/patch/managed-fields/ownership.ts';
 
 it('removeFromOtherManagers spares the writer, and drops a manager without fields', () => {
   const fields = fieldSetFromPaths(['a']);

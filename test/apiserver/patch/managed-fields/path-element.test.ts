@@ -1,10 +1,9 @@
 // The forms and the order are those of structured-merge-diff's fieldpath package.
-import { expect, it } from '@jest/globals';
 import {
   canonicalElement,
   displayElement,
   sortElements,
-} from '../../../../apiserver/patch/managed-fields/path-element.js';
+} from '../../../../apiserver/patch/managed-fields/path-element.ts';
 
 it.each([
   ['f:', 'f:', '.'],

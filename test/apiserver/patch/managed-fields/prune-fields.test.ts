@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { appliedFields } from '../../../../apiserver/patch/managed-fields/applied-fields.js';
-import { pruneFields } from '../../../../apiserver/patch/managed-fields/prune-fields.js';
-import { describeSet } from '../script.js';
-import { topologies } from './topologies.js';
+import { appliedFields } from '../../../../apiserver/patch/managed-fields/applied-fields.ts';
+import { pruneFields } from '../../../../apiserver/patch/managed-fields/prune-fields.ts';
+import { describeSet } from '../script.ts';
+import { topologies } from './topologies.ts';
 
 /** Prunes the fields of `dropped`. The fields of `kept` have a manager. */
 function prune(value, dropped, kept = {}, applied = {}) {

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { reconcileFields } from '../../../../apiserver/patch/managed-fields/reconcile-fields.js';
-import { topologies } from './topologies.js';
+import { reconcileFields } from '../../../../apiserver/patch/managed-fields/reconcile-fields.ts';
+import { topologies } from './topologies.ts';
 
 const setOf = (path) => path.split(' ').reduceRight((inner, element) => ({ [element]: inner }), {});
 

@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   parentManagedFields,
   scaleManagedFields,
-} from '../../../../apiserver/patch/managed-fields/scale-fields.js';
-import { deployment, Script } from '../script.js';
-import { entry } from './entries.js';
+} from '../../../../apiserver/patch/managed-fields/scale-fields.ts';
+import { deployment, Script } from '../script.ts';
+import { entry } from './entries.ts';
 
 const replicasPath = 'spec.replicas';
 const parentEntries = (): ReturnType<typeof scaleManagedFields> =>

@@ -1,5 +1,5 @@
 // A type with a field for each way in which a value can be owned.
-import { customType } from '../kubernetes-types.js';
+import { customType } from '../kubernetes-types.ts';
 
 const integer = { type: 'integer' };
 const list = { type: 'array', items: integer };

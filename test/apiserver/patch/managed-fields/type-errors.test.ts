@@ -1,8 +1,7 @@
 // The scripts in ../../rest/scripts compare the other messages with kube-apiserver.
-import { expect, it } from '@jest/globals';
-import { typeErrors } from '../../../../apiserver/patch/managed-fields/type-errors.js';
-import { range, mapOf } from '../sizes.js';
-import { topologies } from './topologies.js';
+import { typeErrors } from '../../../../apiserver/patch/managed-fields/type-errors.ts';
+import { range, mapOf } from '../sizes.ts';
+import { topologies } from './topologies.ts';
 
 it.each([
   [{ map: null, set: null, number: 1.5, port: 'a', unknown: undefined }, []],

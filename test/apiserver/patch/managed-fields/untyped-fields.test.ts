@@ -1,9 +1,8 @@
 // Tests that any JSON can be applied to untyped or loosely typed fields.
-import { describe, expect, it } from '@jest/globals';
-import type { Json, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
-import { Script } from '../script.js';
-import { customType, typeNamed } from '../kubernetes-types.js';
+import type { Json, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.ts';
+import { Script } from '../script.ts';
+import { customType, typeNamed } from '../kubernetes-types.ts';
 
 const peers = (...ports: number[]): Json => ports.map((port) => ({ port, tags: [{ deep: [] }] }));
 const custom = (spec: Json): KubeObject => ({

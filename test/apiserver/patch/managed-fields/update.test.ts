@@ -1,11 +1,10 @@
 // Field ownership of writes that are not applies, and of custom resources.
-import { describe, expect, it, jest } from '@jest/globals';
-import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
-import { restoreTimestampsIfNoOp } from '../../../../apiserver/patch/managed-fields/apply.js';
-import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.js';
-import { customType } from '../kubernetes-types.js';
+import { anything } from '../../../../apiserver/apimachinery/compiled-type.ts';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.ts';
+import { restoreTimestampsIfNoOp } from '../../../../apiserver/patch/managed-fields/apply.ts';
+import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.ts';
+import { customType } from '../kubernetes-types.ts';
 import {
   configMap,
   containers,
@@ -13,8 +12,8 @@ import {
   catchApiError,
   Script,
   runToCompletion,
-} from '../script.js';
-import { entry, managed } from './entries.js';
+} from '../script.ts';
+import { entry, managed } from './entries.ts';
 
 describe('a write other than apply', () => {
   it('owns the fields that a create sets, except non-pointer structs', () => {

@@ -1,11 +1,10 @@
-import { expect, it, jest } from '@jest/globals';
-import { internalError } from '../../../../apiserver/apimachinery/api-error.js';
-import { handleConvertedRead } from '../../../../apiserver/rest/conversion/convert-reads.js';
-import { until } from '../../../support/until.js';
-import { WatchLog } from '../../../support/servers/rest-fixture.js';
-import { range } from '../../patch/sizes.js';
-import { countLargeSteps, widget } from '../open-rest.js';
-import { openRenamedWidgets, failWith } from './renamed-widgets.js';
+import { internalError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { handleConvertedRead } from '../../../../apiserver/rest/conversion/convert-reads.ts';
+import { until } from '../../../support/until.ts';
+import { WatchLog } from '../../../support/servers/rest-fixture.ts';
+import { range } from '../../patch/sizes.ts';
+import { countLargeSteps, widget } from '../open-rest.ts';
+import { openRenamedWidgets, failWith } from './renamed-widgets.ts';
 
 async function setUp() {
   const { rest, webhook } = await openRenamedWidgets();

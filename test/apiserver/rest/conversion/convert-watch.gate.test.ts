@@ -1,10 +1,9 @@
 // Checks that a watch with webhook conversion sends bookmarks in the requested version.
 import { setImmediate } from 'node:timers/promises';
-import { expect, it, describe, jest } from '@jest/globals';
-import { ConvertingSink } from '../../../../apiserver/rest/conversion/convert-watch.js';
-import type { WatchFrameEvent } from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import { Codec } from '../../../../apiserver/storage/codec.js';
-import { WatchLog } from '../../../support/servers/rest-fixture.js';
+import { ConvertingSink } from '../../../../apiserver/rest/conversion/convert-watch.ts';
+import type { WatchFrameEvent } from '../../../../apiserver/storage/cache/watch-cache-types.ts';
+import { Codec } from '../../../../apiserver/storage/codec.ts';
+import { WatchLog } from '../../../support/servers/rest-fixture.ts';
 
 it('converts the initial-events-end bookmark to the watched version', () => {
   const sent: WatchFrameEvent[] = [];

@@ -1,9 +1,8 @@
 // test/differential/crd-versions.full.test.ts compares these rules with kube-apiserver.
-import { expect, it } from '@jest/globals';
-import { internalError } from '../../../../apiserver/apimachinery/api-error.js';
-import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.js';
-import { widget, countLargeSteps } from '../open-rest.js';
-import { openRenamedWidgets, failWith } from './renamed-widgets.js';
+import { internalError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { lastAppliedAnnotation } from '../../../../apiserver/patch/managed-fields/last-applied.ts';
+import { widget, countLargeSteps } from '../open-rest.ts';
+import { openRenamedWidgets, failWith } from './renamed-widgets.ts';
 
 async function setUp(metadata) {
   const { rest, webhook } = await openRenamedWidgets();

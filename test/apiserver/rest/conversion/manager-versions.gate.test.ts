@@ -1,10 +1,9 @@
 // test/differential/crd-versions.full.test.ts compares these rules with kube-apiserver.
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { until } from '../../../support/until.js';
-import { openRest, withProperties, widget } from '../open-rest.js';
+import { startCluster } from '../../../../cluster/index.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { until } from '../../../support/until.ts';
+import { openRest, withProperties, widget } from '../open-rest.ts';
 
 const version = (name: string, properties: object) => ({
   name,

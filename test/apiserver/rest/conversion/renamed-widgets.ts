@@ -1,5 +1,5 @@
 // Widgets whose field `old` in v1 is called `new` in v2.
-import { openRest, withProperties } from '../open-rest.js';
+import { openRest, withProperties } from '../open-rest.ts';
 
 const text = { type: 'string' };
 const version = (field) => ({

@@ -1,5 +1,5 @@
 // Sends one request of a script, and describes the whole response.
-import { describeChanges } from '../../../differential/rules/histories/describe.js';
+import { describeChanges } from '../../../differential/rules/histories/describe.ts';
 
 const methods = { get: 'GET', create: 'POST', put: 'PUT', update: 'PUT', delete: 'DELETE' };
 const isMap = (value) => value?.constructor === Object;

@@ -2,9 +2,9 @@
 // describes the format.
 import { readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
-import { createNamespace } from '../../../differential/rules/histories/admission-setup.js';
-import { crd, crdVersion } from '../../../support/objects/objects.js';
-import { observeStep } from './observe-step.js';
+import { createNamespace } from '../../../differential/rules/histories/admission-setup.ts';
+import { crd, crdVersion } from '../../../support/objects/objects.ts';
+import { observeStep } from './observe-step.ts';
 
 const directory = new URL('../../../../../test/apiserver/rest/scripts/', import.meta.url);
 

@@ -1,7 +1,6 @@
-import { expect, it, jest } from '@jest/globals';
-import { Release } from '../../../../apiserver/releases/release.js';
-import { pod } from '../../../support/objects/objects.js';
-import { openRest } from '../open-rest.js';
+import { Release } from '../../../../apiserver/releases/release.ts';
+import { pod } from '../../../support/objects/objects.ts';
+import { openRest } from '../open-rest.ts';
 
 async function setUp(minor = 36) {
   const rest = await openRest({ release: new Release({ minor }) });

@@ -1,9 +1,8 @@
-import { expect, it, jest } from '@jest/globals';
-import { AdmissionChain } from '../../../../apiserver/admission/chain.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { pod } from '../../../support/objects/objects.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { openRest } from '../open-rest.js';
+import { AdmissionChain } from '../../../../apiserver/admission/chain.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { pod } from '../../../support/objects/objects.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { openRest } from '../open-rest.ts';
 
 it('a simulated Node gets the command of an exec as admission has changed it', async () => {
   const mutate = ({ object }) => void object.command.unshift('echo');

@@ -1,9 +1,8 @@
 // Tests the eviction subresource, which checks PodDisruptionBudgets before it deletes a Pod.
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { pod as podManifest } from '../../../support/objects/objects.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { openRest } from '../open-rest.js';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { pod as podManifest } from '../../../support/objects/objects.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { openRest } from '../open-rest.ts';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';

@@ -1,9 +1,8 @@
 // This layer only chooses a target, so no test here opens a connection.
-import { expect, it, jest } from '@jest/globals';
-import { isGlobalUnicast } from '../../../../apiserver/rest/subresources/proxy-targets.js';
-import { pod } from '../../../support/objects/objects.js';
-import { openRest } from '../open-rest.js';
-import { storeAsIs } from '../store-as-is.js';
+import { isGlobalUnicast } from '../../../../apiserver/rest/subresources/proxy-targets.ts';
+import { pod } from '../../../support/objects/objects.ts';
+import { openRest } from '../open-rest.ts';
+import { storeAsIs } from '../store-as-is.ts';
 
 const [nodeIp, podIp, otherIp] = ['192.0.2.1', '192.0.2.2', '192.0.2.3'];
 const kubelet = { host: nodeIp, port: 10_250, serverName: nodeIp, transport: 'kubelet' };

@@ -1,13 +1,12 @@
 // Tests pods/resize, which changes CPU and memory in place and rejects other changes with the
 // messages of kube-apiserver.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { validatePodResize } from '../../../../apiserver/kinds/core/pod/resize.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { validatePodResize } from '../../../../apiserver/kinds/core/pod/resize.ts';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
 import {
   RestFixture,
   type TestResponse,
   type TestRequest,
-} from '../../../support/servers/rest-fixture.js';
+} from '../../../support/servers/rest-fixture.ts';
 
 const half = { cpu: '500m', memory: '64Mi' };
 const double = { cpu: '1', memory: '128Mi' };

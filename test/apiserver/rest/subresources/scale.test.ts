@@ -1,10 +1,9 @@
 // Tests the scale subresource of workloads.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { crd } from '../../../support/objects/objects.js';
-import { RestFixture, type TestRequest } from '../../../support/servers/rest-fixture.js';
-import { TestServer } from '../../../support/servers/running-server.js';
-import { until } from '../../../support/until.js';
-import { openRest, widget } from '../open-rest.js';
+import { crd } from '../../../support/objects/objects.ts';
+import { RestFixture, type TestRequest } from '../../../support/servers/rest-fixture.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
+import { until } from '../../../support/until.ts';
+import { openRest, widget } from '../open-rest.ts';
 
 const merge = 'application/merge-patch+json';
 

@@ -1,7 +1,6 @@
 // Tests the validation of status updates.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { resetAllExcept, resetMetadata } from '../../../../apiserver/rest/subresources/status.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import { resetAllExcept, resetMetadata } from '../../../../apiserver/rest/subresources/status.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
 
 const empty = {
   poddisruptionbudgets: ['policy', { spec: { minAvailable: 1 } }],

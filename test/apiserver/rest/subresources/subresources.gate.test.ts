@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { Release } from '../../../../apiserver/releases/release.js';
-import { pod } from '../../../support/objects/objects.js';
-import { openRest } from '../open-rest.js';
-import { storeAsIs } from '../store-as-is.js';
+import { Release } from '../../../../apiserver/releases/release.ts';
+import { pod } from '../../../support/objects/objects.ts';
+import { openRest } from '../open-rest.ts';
+import { storeAsIs } from '../store-as-is.ts';
 
 it.each([
   ['get pods/a/other', '404 the server could not find the requested resource'],

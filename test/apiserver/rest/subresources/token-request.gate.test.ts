@@ -1,6 +1,5 @@
-import { expect, it, jest } from '@jest/globals';
-import { pod } from '../../../support/objects/objects.js';
-import { openRest } from '../open-rest.js';
+import { pod } from '../../../support/objects/objects.ts';
+import { openRest } from '../open-rest.ts';
 
 const bound = (kind, name = 'a') => ({ boundObjectRef: { apiVersion: 'v1', kind, name } });
 const projected = { ...bound('Pod'), expirationSeconds: 3607 };

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { configMap } from '../../../support/objects/objects.js';
-import { openRest, withProperties, widget } from '../open-rest.js';
+import { configMap } from '../../../support/objects/objects.ts';
+import { openRest, withProperties, widget } from '../open-rest.ts';
 
 it('an apply patches an object that is created while it runs', async () => {
   const rest = await openRest();

@@ -1,10 +1,9 @@
 // Writes that can create their object race freely with its deletion. The histories in
 // differential/rules/histories/topics/races.ts compare single races with kube-apiserver.
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ApiClient } from '../../../support/clients/api-client.js';
-import { freePorts } from '../../../support/network/free-ports.js';
-import { ServerProcess } from '../../../support/servers/server-process.js';
-import { until } from '../../../support/until.js';
+import { ApiClient } from '../../../support/clients/api-client.ts';
+import { freePorts } from '../../../support/network/free-ports.ts';
+import { ServerProcess } from '../../../support/servers/server-process.ts';
+import { until } from '../../../support/until.ts';
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default';
 const collection = '/api/v1/namespaces/default/limitranges';

@@ -1,7 +1,6 @@
-import { expect, it, jest } from '@jest/globals';
-import { retry } from '../../../../apiserver/storage/preconditions.js';
-import { configMap } from '../../../support/objects/objects.js';
-import { openRest } from '../open-rest.js';
+import { retry } from '../../../../apiserver/storage/preconditions.ts';
+import { configMap } from '../../../support/objects/objects.ts';
+import { openRest } from '../open-rest.ts';
 
 const generated = { metadata: { generateName: 'x'.repeat(70) } };
 

@@ -1,9 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
-import { forbidden } from '../../../../apiserver/apimachinery/api-error.js';
-import { configMap } from '../../../support/objects/objects.js';
-import { range } from '../../patch/sizes.js';
-import { openRest } from '../open-rest.js';
+import { forbidden } from '../../../../apiserver/apimachinery/api-error.ts';
+import { configMap } from '../../../support/objects/objects.ts';
+import { range } from '../../patch/sizes.ts';
+import { openRest } from '../open-rest.ts';
 
 async function setUp(count, data) {
   const rest = await openRest();

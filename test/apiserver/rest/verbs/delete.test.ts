@@ -1,15 +1,14 @@
 // Tests the deletion of a Pod: the two writes for an unscheduled one, and a shortened grace period.
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { WriteYielder } from '../../../../apiserver/rest/write-yielder.js';
-import { createControllerApi } from '../../../../cluster/server/create-controller-api.js';
-import { optionalControllers, startControllers } from '../../../../controllers/registry.js';
-import { StoreError } from '../../../../store/index.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import type { LocalStore } from '../../../support/stores/local-store.js';
-import { pod as podManifest, crd, configMap } from '../../../support/objects/objects.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { until } from '../../../support/until.js';
-import { openRest } from '../open-rest.js';
+import { WriteYielder } from '../../../../apiserver/rest/write-yielder.ts';
+import { createControllerApi } from '../../../../cluster/server/create-controller-api.ts';
+import { optionalControllers, startControllers } from '../../../../controllers/registry.ts';
+import { StoreError } from '../../../../store/index.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import type { LocalStore } from '../../../support/stores/local-store.ts';
+import { pod as podManifest, crd, configMap } from '../../../support/objects/objects.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { until } from '../../../support/until.ts';
+import { openRest } from '../open-rest.ts';
 
 describe('the deletion of an unscheduled Pod', () => {
   const namespace = { resource: 'namespaces', name: 'team' };

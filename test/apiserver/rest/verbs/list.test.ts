@@ -1,7 +1,6 @@
 // The expected versions are from "Resource versions" in the page "Kubernetes API Concepts".
-import { expect, it, jest } from '@jest/globals';
-import { configMap } from '../../../support/objects/objects.js';
-import { openRest } from '../open-rest.js';
+import { configMap } from '../../../support/objects/objects.ts';
+import { openRest } from '../open-rest.ts';
 
 const [fresh, any] = [{ type: 'fresh' }, { type: 'any' }];
 const [exact, atLeast] = [

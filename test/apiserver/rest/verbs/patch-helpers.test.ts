@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { anything } from '../../../../apiserver/apimachinery/compiled-type.ts';
 import {
   mapPatchErrors,
   readPatched,
   applyPatch,
-} from '../../../../apiserver/rest/verbs/patch-helpers.js';
-import { runToCompletion } from '../../patch/script.js';
+} from '../../../../apiserver/rest/verbs/patch-helpers.ts';
+import { runToCompletion } from '../../patch/script.ts';
 
 function* failWith(error) {
   yield;

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { configMap, pod } from '../../../support/objects/objects.js';
-import { entry } from '../../patch/managed-fields/entries.js';
-import { range } from '../../patch/sizes.js';
-import { openRest, countLargeSteps, widget } from '../open-rest.js';
-import { storeAsIs } from '../store-as-is.js';
+import { configMap, pod } from '../../../support/objects/objects.ts';
+import { entry } from '../../patch/managed-fields/entries.ts';
+import { range } from '../../patch/sizes.ts';
+import { openRest, countLargeSteps, widget } from '../open-rest.ts';
+import { storeAsIs } from '../store-as-is.ts';
 
 it.each(['merge', 'update'])('a %s that has been aborted writes nothing', async (verb) => {
   const rest = await openRest();

@@ -1,7 +1,6 @@
 // Tests which updates increment metadata.generation, and which fields of an Event are mutable.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
 
 describe('an update', () => {
   let fixture: RestFixture;

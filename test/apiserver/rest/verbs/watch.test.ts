@@ -1,8 +1,7 @@
-import { expect, it, jest } from '@jest/globals';
-import { Release } from '../../../../apiserver/releases/release.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { openRest } from '../open-rest.js';
+import { Release } from '../../../../apiserver/releases/release.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { openRest } from '../open-rest.ts';
 
 it('a watch of a name with the characters of a selector sees only that object', async () => {
   const fixture = await new RestFixture().open();

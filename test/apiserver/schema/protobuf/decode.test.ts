@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.ts';
 
 // A small writer of the wire format: number and string fields, and messages as lists of fields.
 type Value = number | bigint | string | Uint8Array | Field[];

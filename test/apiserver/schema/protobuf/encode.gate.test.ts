@@ -1,21 +1,20 @@
 // Tests that objects round-trip through the protobuf encoder and decoder.
-import { describe, expect, it } from '@jest/globals';
-import { Filler } from '../../../support/objects/filler.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
+import { Filler } from '../../../support/objects/filler.ts';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
 import {
   equalJson,
   parseJson,
   stringifyJson,
-} from '../../../../apiserver/apimachinery/json/json.js';
+} from '../../../../apiserver/apimachinery/json/json.ts';
 import {
   apiVersionOf,
   type GroupVersionKind,
   type JsonObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import { bodyOf, encodeObject } from '../../../../apiserver/schema/protobuf/encode.js';
-import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.js';
-import { transcodeObject } from '../../../../apiserver/schema/protobuf/transcode.js';
-import { kinds } from '../../../support/objects/kinds.js';
+} from '../../../../apiserver/apimachinery/kube-object.ts';
+import { bodyOf, encodeObject } from '../../../../apiserver/schema/protobuf/encode.ts';
+import { decodeProtobuf } from '../../../../apiserver/schema/protobuf/decode.ts';
+import { transcodeObject } from '../../../../apiserver/schema/protobuf/transcode.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
 
 function roundTrip(object: JsonObject): JsonObject {
   const encoded = encodeObject(object);

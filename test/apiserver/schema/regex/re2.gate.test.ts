@@ -1,6 +1,5 @@
 // Tests user-supplied regular expressions: Go's syntax and error messages, linear time and bounded
 // memory.
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { RE2JS } from 're2js';
 import {
@@ -9,8 +8,8 @@ import {
   MatchBudget,
   PatternCache,
   PatternError,
-} from '../../../../apiserver/schema/regex/re2.js';
-import { patternSize } from '../../../../apiserver/schema/regex/pattern-size.js';
+} from '../../../../apiserver/schema/regex/re2.ts';
+import { patternSize } from '../../../../apiserver/schema/regex/pattern-size.ts';
 
 describe("Go's regular expressions", () => {
   // The results are those of FindAllString in Go 1.27.

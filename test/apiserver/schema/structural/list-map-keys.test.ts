@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { itemsByKeys } from '../../../../apiserver/schema/structural/list-map-keys.js';
+import { itemsByKeys } from '../../../../apiserver/schema/structural/list-map-keys.ts';
 
 it('itemsByKeys tells apart integer keys above 2^53', () => {
   const old = [

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { BookmarkSchedule } from '../../../../apiserver/storage/cache/bookmark-schedule.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { BookmarkSchedule } from '../../../../apiserver/storage/cache/bookmark-schedule.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 it('serves the recipients of one second with one timer, which ends with the last of them', () => {
   const clock = new SteppedClock();

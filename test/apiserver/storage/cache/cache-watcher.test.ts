@@ -1,22 +1,21 @@
 // Checks that watchers with slow clients receive every change once and in order.
 import { setImmediate as turn } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { openCachedPods, putPod, RemoteClient } from './cached-pods.js';
-import type { WatchStart } from '../../../../apiserver/storage/cache/read-version.js';
+import { openCachedPods, putPod, RemoteClient } from './cached-pods.ts';
+import type { WatchStart } from '../../../../apiserver/storage/cache/read-version.ts';
 import {
   WatchCacheManager,
   type CachedResource,
-} from '../../../../apiserver/storage/cache/watch-cache-manager.js';
+} from '../../../../apiserver/storage/cache/watch-cache-manager.ts';
 import type {
   CacheEntry,
   WatchFrameEvent,
   WatchSink,
-} from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import { KeyLayout, encodeKey } from '../../../../apiserver/storage/keys.js';
-import type { KeyValueStore } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { collectGarbage } from '../../../support/garbage.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../apiserver/storage/cache/watch-cache-types.ts';
+import { KeyLayout, encodeKey } from '../../../../apiserver/storage/keys.ts';
+import type { KeyValueStore } from '../../../../store/index.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { collectGarbage } from '../../../support/garbage.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 const configMaps: CachedResource = {
   group: '',

@@ -1,26 +1,26 @@
 // Two members' watch caches of Pods over one in-memory store, with the REST layer's selectors.
-import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
-import { defaultRelease } from '../../../../apiserver/releases/release.js';
-import { selectionOf } from '../../../../apiserver/rest/selector-predicate.js';
-import type { WatchFilter } from '../../../../apiserver/storage/cache/cache-watcher.js';
-import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/lists.js';
-import type { WatchStart } from '../../../../apiserver/storage/cache/read-version.js';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.ts';
+import { defaultRelease } from '../../../../apiserver/releases/release.ts';
+import { selectionOf } from '../../../../apiserver/rest/selector-predicate.ts';
+import type { WatchFilter } from '../../../../apiserver/storage/cache/cache-watcher.ts';
+import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/lists.ts';
+import type { WatchStart } from '../../../../apiserver/storage/cache/read-version.ts';
 import {
   WatchCacheManager,
   type WatchCache,
-} from '../../../../apiserver/storage/cache/watch-cache-manager.js';
+} from '../../../../apiserver/storage/cache/watch-cache-manager.ts';
 import type {
   ListedEntry,
   ListPage,
   WatchFrameEvent,
   WatchSink,
-} from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import { encodeKey, KeyLayout } from '../../../../apiserver/storage/keys.js';
-import type { KeyValueStore, Op } from '../../../../store/index.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { kinds } from '../../../support/objects/kinds.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../apiserver/storage/cache/watch-cache-types.ts';
+import { encodeKey, KeyLayout } from '../../../../apiserver/storage/keys.ts';
+import type { KeyValueStore, Op } from '../../../../store/index.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { kinds } from '../../../support/objects/kinds.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 const resource = builtInResources(kinds).find(({ plural }) => plural === 'pods')!;
 export const podPrefix = '/registry/pods/';

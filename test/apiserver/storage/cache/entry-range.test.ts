@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { countCandidates } from '../../../../apiserver/http/flow-control/count-candidates.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { configMap } from '../../../support/objects/objects.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { filterOf, list, openCachedPods, putPod } from './cached-pods.js';
+import { countCandidates } from '../../../../apiserver/http/flow-control/count-candidates.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { configMap } from '../../../support/objects/objects.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { filterOf, list, openCachedPods, putPod } from './cached-pods.ts';
 
 it.each(['', 'app=a', 'app in (b,a,a)'])(
   "pages %j in the store's order of names",

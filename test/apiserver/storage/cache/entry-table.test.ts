@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { StoredEntry, type EntryReader } from '../../../../apiserver/storage/cache/entry.js';
-import { EntryTable } from '../../../../apiserver/storage/cache/entry-table.js';
-import { Codec } from '../../../../apiserver/storage/codec.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { StoredEntry, type EntryReader } from '../../../../apiserver/storage/cache/entry.ts';
+import { EntryTable } from '../../../../apiserver/storage/cache/entry-table.ts';
+import { Codec } from '../../../../apiserver/storage/codec.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const form = { kind: 'Pod', apiVersion: 'v1', storedKind: 'Pod', storedApiVersion: 'v1' };
 const reader: EntryReader = {

@@ -1,10 +1,9 @@
-import { beforeEach, expect, it, jest } from '@jest/globals';
-import { createMemberReader } from '../../../../apiserver/apimachinery/json/member-reader.js';
-import { fieldAttribute, labelAttribute } from '../../../../apiserver/storage/cache/attribute.js';
-import { StoredEntry, namespaceOf } from '../../../../apiserver/storage/cache/entry.js';
-import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
-import { opFor, prefix, widget, widgetResource } from '../widget-storage.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { createMemberReader } from '../../../../apiserver/apimachinery/json/member-reader.ts';
+import { fieldAttribute, labelAttribute } from '../../../../apiserver/storage/cache/attribute.ts';
+import { StoredEntry, namespaceOf } from '../../../../apiserver/storage/cache/entry.ts';
+import { codecFor } from '../../../../apiserver/storage/cache/watch-cache-manager.ts';
+import { opFor, prefix, widget, widgetResource } from '../widget-storage.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 let memory: Memory;
 beforeEach(() => void (memory = new Memory()));

@@ -1,12 +1,11 @@
 // Compares indexed and paged lists, and watches, with a plain scan of the store after each of many
 // random operations. The expected results share no code with the cache or the selectors.
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
-import type { WatchFilter } from '../../../../apiserver/storage/cache/cache-watcher.js';
-import type { WatchCache } from '../../../../apiserver/storage/cache/watch-cache.js';
-import { decodeKey, encodeKey } from '../../../../apiserver/storage/keys.js';
-import { prefixEnd, type Op } from '../../../../store/index.js';
-import { until } from '../../../support/until.js';
+import type { WatchFilter } from '../../../../apiserver/storage/cache/cache-watcher.ts';
+import type { WatchCache } from '../../../../apiserver/storage/cache/watch-cache.ts';
+import { decodeKey, encodeKey } from '../../../../apiserver/storage/keys.ts';
+import { prefixEnd, type Op } from '../../../../store/index.ts';
+import { until } from '../../../support/until.ts';
 import {
   deletePod,
   describeEntry,
@@ -18,7 +17,7 @@ import {
   watch,
   type CachedPods,
   type RemoteClient,
-} from './cached-pods.js';
+} from './cached-pods.ts';
 
 interface Pod {
   readonly path: string;

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import { Codec } from '../../../../apiserver/storage/codec.js';
-import { StoredEntry } from '../../../../apiserver/storage/cache/entry.js';
-import { Change, EventHistory } from '../../../../apiserver/storage/cache/event-history.js';
-import { collectGarbage } from '../../../support/garbage.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { Codec } from '../../../../apiserver/storage/codec.ts';
+import { StoredEntry } from '../../../../apiserver/storage/cache/entry.ts';
+import { Change, EventHistory } from '../../../../apiserver/storage/cache/event-history.ts';
+import { collectGarbage } from '../../../support/garbage.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const form = { kind: 'ConfigMap', apiVersion: 'v1' };
 const codec = new Codec({ ...form, storedKind: form.kind, storedApiVersion: form.apiVersion });

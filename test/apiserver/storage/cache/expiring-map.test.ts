@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { ExpiringMap } from '../../../../apiserver/storage/cache/expiring-map.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { ExpiringMap } from '../../../../apiserver/storage/cache/expiring-map.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 it('ExpiringMap drops each key a fixed time after it was last set, with one timer', () => {
   const clock = new SteppedClock(1000);

@@ -1,10 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it, jest } from '@jest/globals';
-import { FanOut } from '../../../../apiserver/storage/cache/fan-out.js';
-import type { CacheEntry } from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import { yieldBeforeRead } from '../../../../runtime/scheduler/yield.js';
-import { until } from '../../../support/until.js';
-import { filterOf, list, openCachedPods, putPod, watch } from './cached-pods.js';
+import { FanOut } from '../../../../apiserver/storage/cache/fan-out.ts';
+import type { CacheEntry } from '../../../../apiserver/storage/cache/watch-cache-types.ts';
+import { yieldBeforeRead } from '../../../../runtime/scheduler/yield.ts';
+import { until } from '../../../support/until.ts';
+import { filterOf, list, openCachedPods, putPod, watch } from './cached-pods.ts';
 
 async function openWatched(count: number, labelSelector = '') {
   const pods = await openCachedPods();

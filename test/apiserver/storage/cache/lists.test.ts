@@ -1,13 +1,12 @@
 // Checks when lists use snapshots and indexes. equivalence.gate.test.ts checks their results.
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it, jest } from '@jest/globals';
 import type {
   CacheEntry,
   ListPage,
-} from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import type { WatchCache } from '../../../../apiserver/storage/cache/watch-cache.js';
-import { markUndecryptable } from '../../../../apiserver/storage/decryption-state.js';
-import { encodeKey } from '../../../../apiserver/storage/keys.js';
+} from '../../../../apiserver/storage/cache/watch-cache-types.ts';
+import type { WatchCache } from '../../../../apiserver/storage/cache/watch-cache.ts';
+import { markUndecryptable } from '../../../../apiserver/storage/decryption-state.ts';
+import { encodeKey } from '../../../../apiserver/storage/keys.ts';
 import {
   deletePod,
   describeEntry,
@@ -18,7 +17,7 @@ import {
   putPod,
   watch,
   type CachedPods,
-} from './cached-pods.js';
+} from './cached-pods.ts';
 
 const pathOf = (index: number): string => `a/p${1000 + index}`;
 

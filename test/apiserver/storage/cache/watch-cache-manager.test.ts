@@ -1,16 +1,15 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { markUndecryptable } from '../../../../apiserver/storage/decryption-state.js';
-import { KeyLayout } from '../../../../apiserver/storage/keys.js';
-import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/lists.js';
+import { markUndecryptable } from '../../../../apiserver/storage/decryption-state.ts';
+import { KeyLayout } from '../../../../apiserver/storage/keys.ts';
+import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/lists.ts';
 import {
   codecFor,
   WatchCacheManager,
   type CachedResource,
-} from '../../../../apiserver/storage/cache/watch-cache-manager.js';
-import type { WatchFrameEvent } from '../../../../apiserver/storage/cache/watch-cache-types.js';
-import type { KeyValueStore } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../apiserver/storage/cache/watch-cache-manager.ts';
+import type { WatchFrameEvent } from '../../../../apiserver/storage/cache/watch-cache-types.ts';
+import type { KeyValueStore } from '../../../../store/index.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 const services: CachedResource = {
   group: '',

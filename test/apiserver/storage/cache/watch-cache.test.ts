@@ -1,9 +1,8 @@
 // Tests the consistency of reads while the cache lags, loads or is replaced.
-import { describe, expect, it, jest } from '@jest/globals';
-import { encodeContinue } from '../../../../apiserver/storage/cache/continue-token.js';
-import { RevisionFetcher } from '../../../../apiserver/storage/cache/revision-fetcher.js';
-import { encodeKey } from '../../../../apiserver/storage/keys.js';
-import { StoreError } from '../../../../store/index.js';
+import { encodeContinue } from '../../../../apiserver/storage/cache/continue-token.ts';
+import { RevisionFetcher } from '../../../../apiserver/storage/cache/revision-fetcher.ts';
+import { encodeKey } from '../../../../apiserver/storage/keys.ts';
+import { StoreError } from '../../../../store/index.ts';
 import {
   createLatch,
   fresh,
@@ -11,8 +10,8 @@ import {
   prefix,
   settle,
   widgetResource,
-} from '../widget-storage.js';
-import { list, openCachedPods, putPod } from './cached-pods.js';
+} from '../widget-storage.ts';
+import { list, openCachedPods, putPod } from './cached-pods.ts';
 
 const pathsOf = (entries) => entries.map(({ path }) => path).join(' ');
 const initial = { 'a/w': {}, 'a/x': {}, 'a/y': {}, 'b/w': {} };

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { labelAttribute } from '../../../../apiserver/storage/cache/attribute.js';
-import { WatcherIndex } from '../../../../apiserver/storage/cache/watcher-index.js';
+import { labelAttribute } from '../../../../apiserver/storage/cache/attribute.ts';
+import { WatcherIndex } from '../../../../apiserver/storage/cache/watcher-index.ts';
 
 const watcherOf = (labels, scope) => ({
   options: {

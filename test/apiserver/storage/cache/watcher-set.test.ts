@@ -1,5 +1,4 @@
 // Tests how watches start, resume, fall behind and end.
-import { expect, it, jest } from '@jest/globals';
 import {
   createLatch,
   fresh,
@@ -10,7 +9,7 @@ import {
   settle,
   widget,
   widgetResource,
-} from '../widget-storage.js';
+} from '../widget-storage.ts';
 
 const fromState = { type: 'state', version: fresh, endBookmark: false };
 const after = (revision) => ({ type: 'after', revision });

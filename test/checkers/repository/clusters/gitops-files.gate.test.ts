@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { GitOpsFiles } from '../../../../checkers/repository/clusters/gitops-files.js';
-import { privateDirectories, useRepository } from '../private-files.js';
+import { GitOpsFiles } from '../../../../checkers/repository/clusters/gitops-files.ts';
+import { privateDirectories, useRepository } from '../private-files.ts';
 
 it.each(privateDirectories)('GitOpsFiles takes no delivery from a link into %s', (directory) => {
   const application = 'apiVersion: argoproj.io/v1alpha1\nkind: Application';

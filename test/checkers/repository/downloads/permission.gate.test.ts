@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { findPermission } from '../../../../checkers/repository/downloads/permission.js';
-import { isInRange, parseVersion } from '../../../../checkers/repository/helm/remote-chart.js';
-import { resolveOptions } from '../../../../checkers/try/input/options.js';
+import { findPermission } from '../../../../checkers/repository/downloads/permission.ts';
+import { isInRange, parseVersion } from '../../../../checkers/repository/helm/remote-chart.ts';
+import { resolveOptions } from '../../../../checkers/try/input/options.ts';
 
 function decide(downloadFrom: string, repository: string, fields = {}) {
   const chart = { repository, name: 'web', version: parseVersion(''), ...fields };

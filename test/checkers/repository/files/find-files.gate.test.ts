@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { expect, it } from '@jest/globals';
-import { validate } from '../../validate/check.js';
-import { privateDirectories, useRepository } from '../private-files.js';
+import { validate } from '../../validate/check.ts';
+import { privateDirectories, useRepository } from '../private-files.ts';
 
 it.each(privateDirectories)(
   'a search follows no link to %s that git ignores but tracks',

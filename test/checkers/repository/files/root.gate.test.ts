@@ -1,6 +1,5 @@
 import { resolve, sep } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { isInside, isInWorkTree, mayRead } from '../../../../checkers/repository/files/root.js';
+import { isInside, isInWorkTree, mayRead } from '../../../../checkers/repository/files/root.ts';
 
 const root = resolve('/shop');
 

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { SettingsFile } from '../../../../checkers/repository/files/settings-file.js';
-import { privateDirectories, useRepository } from '../private-files.js';
+import { SettingsFile } from '../../../../checkers/repository/files/settings-file.ts';
+import { privateDirectories, useRepository } from '../private-files.ts';
 
 it.each(privateDirectories)('a settings file that is a link into %s is not read', (directory) => {
   const file = `${directory}/a.yaml`;

@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { envsubst } from '../../../../checkers/repository/flux/envsubst.js';
-import { expansions, invalidExpressions, variables } from './expressions.js';
+import { envsubst } from '../../../../checkers/repository/flux/envsubst.ts';
+import { expansions, invalidExpressions, variables } from './expressions.ts';
 
 const expand = (text: string) => envsubst(text, (name) => variables[name] ?? '');
 

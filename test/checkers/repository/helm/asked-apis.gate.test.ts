@@ -1,10 +1,9 @@
 // Tests which APIs are found in the text of a chart.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { findAskedApis } from '../../../../checkers/repository/helm/asked-apis.js';
-import { unpackWithSubcharts } from '../../../../checkers/repository/helm/chart-files.js';
-import { writeFiles } from '../../try/run-try.js';
+import { findAskedApis } from '../../../../checkers/repository/helm/asked-apis.ts';
+import { unpackWithSubcharts } from '../../../../checkers/repository/helm/chart-files.ts';
+import { writeFiles } from '../../try/run-try.ts';
 
 async function apisOf(files: Record<string, string>): Promise<readonly string[]> {
   const chart = writeFiles({});

@@ -1,9 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, symlinkSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { unpackChart } from '../../../../checkers/repository/helm/chart-files.js';
-import { nextVersion } from '../../../../checkers/try/installers/next-version.js';
-import { writeFiles } from '../../../support/mock-servers/backend-server.js';
+import { unpackChart } from '../../../../checkers/repository/helm/chart-files.ts';
+import { nextVersion } from '../../../../checkers/try/installers/next-version.ts';
+import { writeFiles } from '../../../support/mock-servers/backend-server.ts';
 
 it.each([
   ['1.4.9', '1.4.10'],

@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { check, validate } from '../../validate/check.js';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { check, validate } from '../../validate/check.ts';
 
 putProgramsOnPath();
 

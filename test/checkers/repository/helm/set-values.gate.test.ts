@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { parseValuePath, withValueAt } from '../../../../checkers/repository/helm/set-values.js';
+import { parseValuePath, withValueAt } from '../../../../checkers/repository/helm/set-values.ts';
 
 const env = [{ name: 'A' }];
 

@@ -1,11 +1,10 @@
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
 import {
   findIntendedPath,
   toKustomization,
-} from '../../../../checkers/repository/kustomize/kustomization.js';
-import { parseFields } from '../../../../checkers/repository/files/source-files.js';
-import { privateDirectories, useRepository } from '../private-files.js';
+} from '../../../../checkers/repository/kustomize/kustomization.ts';
+import { parseFields } from '../../../../checkers/repository/files/source-files.ts';
+import { privateDirectories, useRepository } from '../private-files.ts';
 
 function findTargetType(root: string, resource: string): string {
   const [content] = parseFields(join(root, 'kustomization.yaml'), `resources: ['${resource}']`);

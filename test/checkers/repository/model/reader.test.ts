@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { RepositoryReader } from '../../../../checkers/repository/model/reader.js';
-import { privateDirectories, useRepository } from '../private-files.js';
+import { RepositoryReader } from '../../../../checkers/repository/model/reader.ts';
+import { privateDirectories, useRepository } from '../private-files.ts';
 
 it.each(privateDirectories)(
   'RepositoryReader reads nothing in %s, by its path or a link',

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { SourceResolver } from '../../../../checkers/repository/model/source-resolver.js';
-import { privateDirectories, useRepository } from '../private-files.js';
+import { SourceResolver } from '../../../../checkers/repository/model/source-resolver.ts';
+import { privateDirectories, useRepository } from '../private-files.ts';
 
 describe.each(privateDirectories)('SourceResolver with a link to %s', (directory) => {
   function openResolver() {

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
 import {
   digestOfRemoteEdits,
   type BuildInputs,
-} from '../../../../checkers/repository/overlay/build-inputs.js';
+} from '../../../../checkers/repository/overlay/build-inputs.ts';
 
 it.each([
   ['redis', 'redis:7', false],

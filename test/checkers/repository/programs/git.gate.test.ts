@@ -11,10 +11,9 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, it } from '@jest/globals';
-import { listSubcharts } from '../../../../checkers/repository/helm/chart-dependencies.js';
-import { withSchedule } from '../../../../checkers/try/cases/run-repository.js';
-import { selectCases } from '../../../../checkers/try/cases/select-cases.js';
+import { listSubcharts } from '../../../../checkers/repository/helm/chart-dependencies.ts';
+import { withSchedule } from '../../../../checkers/try/cases/run-repository.ts';
+import { selectCases } from '../../../../checkers/try/cases/select-cases.ts';
 import {
   chart,
   commit,
@@ -22,7 +21,7 @@ import {
   enterRepository,
   git,
   writeFiles,
-} from '../../try/cases/test-repository.js';
+} from '../../try/cases/test-repository.ts';
 
 /** `inspect` runs while the old versions exist. */
 const schedule = async (request, inspect = (it) => it) =>

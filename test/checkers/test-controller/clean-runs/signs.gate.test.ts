@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { findSigns } from '../../../../checkers/test-controller/clean-runs/signs.js';
-import { object, snapshotOf } from '../snapshots.js';
+import { findSigns } from '../../../../checkers/test-controller/clean-runs/signs.ts';
+import { object, snapshotOf } from '../snapshots.ts';
 
 const sample = object('Widget', { name: 'demo' });
 const thrice = (...errors) => [...errors, ...errors, ...errors].map((text) => `ERROR ${text}`);

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { sweepReport } from '../sweep.js';
+import { sweepReport } from '../sweep.ts';
 
 const timeoutMs = 120_000;
 const terminating =

@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
 import {
   findStuckSteps,
   toStuckNote,
-} from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
-import { Expectation } from '../../../../checkers/test-controller/compare/expectation.js';
-import { drift } from '../../../../checkers/test-controller/faults/catalog/drift.js';
-import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
-import { object, snapshotOf } from '../snapshots.js';
+} from '../../../../checkers/test-controller/clean-runs/stuck-steps.ts';
+import { Expectation } from '../../../../checkers/test-controller/compare/expectation.ts';
+import { drift } from '../../../../checkers/test-controller/faults/catalog/drift.ts';
+import { planRuns } from '../../../../checkers/test-controller/faults/plan.ts';
+import { object, snapshotOf } from '../snapshots.ts';
 
 const sample = object(
   'Widget',

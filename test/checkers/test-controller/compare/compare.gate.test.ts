@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
-import { compareWork } from '../../../../checkers/test-controller/compare/compare-work.js';
+import { compareWork } from '../../../../checkers/test-controller/compare/compare-work.ts';
 import {
   compare,
   findVaryingFields,
-} from '../../../../checkers/test-controller/compare/compare.js';
-import { describeCoverage } from '../../../../checkers/test-controller/report/coverage.js';
-import { expectationOf, nowMs, object, snapshotOf } from '../snapshots.js';
+} from '../../../../checkers/test-controller/compare/compare.ts';
+import { describeCoverage } from '../../../../checkers/test-controller/report/coverage.ts';
+import { expectationOf, nowMs, object, snapshotOf } from '../snapshots.ts';
 
 /** `clean` builds the objects of the runs 0 to 2, and `faulty` those of run 3. */
 function differences(clean, faulty = clean, check = compare) {

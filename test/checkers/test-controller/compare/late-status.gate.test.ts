@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { compareStep } from '../../../../checkers/test-controller/verdict/compare-step.js';
-import { expectationOf, object, snapshotOf } from '../snapshots.js';
+import { compareStep } from '../../../../checkers/test-controller/verdict/compare-step.ts';
+import { expectationOf, object, snapshotOf } from '../snapshots.ts';
 
 const widgets = (value) => [object('Widget', { name: 'demo' }, { status: { value } })];
 

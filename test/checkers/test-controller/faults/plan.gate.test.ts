@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
-import { Expectation } from '../../../../checkers/test-controller/compare/expectation.js';
-import { allFaults } from '../../../../checkers/test-controller/faults/catalog.js';
+import { Expectation } from '../../../../checkers/test-controller/compare/expectation.ts';
+import { allFaults } from '../../../../checkers/test-controller/faults/catalog.ts';
 import {
   staleList,
   staleView,
-} from '../../../../checkers/test-controller/faults/catalog/stale-data.js';
-import { interleave, planRuns } from '../../../../checkers/test-controller/faults/plan.js';
-import { object, snapshotOf } from '../snapshots.js';
+} from '../../../../checkers/test-controller/faults/catalog/stale-data.ts';
+import { interleave, planRuns } from '../../../../checkers/test-controller/faults/plan.ts';
+import { object, snapshotOf } from '../snapshots.ts';
 
 const widgets = { group: '', resource: 'widgets' };
 const views = {

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { restart } from '../../../../checkers/test-controller/faults/catalog/restart.js';
-import { watchClose } from '../../../../checkers/test-controller/faults/catalog/watch-faults.js';
-import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
-import { reduceToQuickPlan } from '../../../../checkers/test-controller/faults/quick.js';
+import { restart } from '../../../../checkers/test-controller/faults/catalog/restart.ts';
+import { watchClose } from '../../../../checkers/test-controller/faults/catalog/watch-faults.ts';
+import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.ts';
+import { reduceToQuickPlan } from '../../../../checkers/test-controller/faults/quick.ts';
 
 const runOf = (fault) => ({ id: fault.name, fault, step: { number: 1 }, endIndex: 1 });
 const crashAt = (resource, name, earlierWrites = 0) => ({

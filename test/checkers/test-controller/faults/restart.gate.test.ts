@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { restart } from '../../../../checkers/test-controller/faults/catalog/restart.js';
-import { rate } from '../../../../checkers/test-controller/verdict/assumptions.js';
-import { expectationOf, object, snapshotOf } from '../snapshots.js';
+import { restart } from '../../../../checkers/test-controller/faults/catalog/restart.ts';
+import { rate } from '../../../../checkers/test-controller/verdict/assumptions.ts';
+import { expectationOf, object, snapshotOf } from '../snapshots.ts';
 
 const times = ['2026-06-01T11:59:00Z', '2026-06-01T11:59:30Z'];
 

@@ -1,15 +1,14 @@
-import { expect, it } from '@jest/globals';
-import { upgrade } from '../../../../checkers/test-controller/faults/catalog/upgrade.js';
+import { upgrade } from '../../../../checkers/test-controller/faults/catalog/upgrade.ts';
 import {
   conflict,
   crash,
-} from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
+} from '../../../../checkers/test-controller/faults/catalog/write-faults.ts';
 import {
   faultNames,
   needsRecreation,
   selectRuns,
-} from '../../../../checkers/test-controller/faults/selection.js';
-import { resolveOptions } from '../../../../checkers/test-controller/input/options.js';
+} from '../../../../checkers/test-controller/faults/selection.ts';
+import { resolveOptions } from '../../../../checkers/test-controller/input/options.ts';
 
 const select = (options) => resolveOptions({ command: ['true'], ...options }, String).selection;
 

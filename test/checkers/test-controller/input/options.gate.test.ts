@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
-import { flagOf } from '../../../../checkers/option-table.js';
-import { resolveOptions } from '../../../../checkers/test-controller/input/options.js';
+import { flagOf } from '../../../../checkers/option-table.ts';
+import { resolveOptions } from '../../../../checkers/test-controller/input/options.ts';
 import {
   ignoreFlagFor,
   parseIgnoreRule,
-} from '../../../../checkers/test-controller/model/rule-flags.js';
-import { isIgnored } from '../../../../checkers/test-controller/model/scenario.js';
-import { VariationError } from '../../../../checkers/test-controller/verdict/variation-error.js';
+} from '../../../../checkers/test-controller/model/rule-flags.ts';
+import { isIgnored } from '../../../../checkers/test-controller/model/scenario.ts';
+import { VariationError } from '../../../../checkers/test-controller/verdict/variation-error.ts';
 
 const resolve = (options) => resolveOptions({ command: ['true'], ...options }, flagOf);
 const replicas = 'Deployment default/web: spec.replicas is 2, expected 1';

@@ -2,12 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { testController } from '../../../../checkers/index.js';
-import { loadScenario } from '../../../../checkers/test-controller/input/read-scenario.js';
-import { isIgnored } from '../../../../checkers/test-controller/model/scenario.js';
-import { findMismatches } from '../../../../checkers/test-controller/run/actions.js';
-import { runCli } from '../../../cli/in-process.js';
+import { testController } from '../../../../checkers/index.ts';
+import { loadScenario } from '../../../../checkers/test-controller/input/read-scenario.ts';
+import { isIgnored } from '../../../../checkers/test-controller/model/scenario.ts';
+import { findMismatches } from '../../../../checkers/test-controller/run/actions.ts';
+import { runCli } from '../../../cli/in-process.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-scenario-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,11 +1,10 @@
 import { dirname } from 'node:path';
-import { beforeAll, expect, it } from '@jest/globals';
 import {
   findSampleConflicts,
   readSample,
-} from '../../../../checkers/test-controller/input/samples.js';
-import { findProgram } from '../../../support/programs/kubectl.js';
-import { root } from '../sweep.js';
+} from '../../../../checkers/test-controller/input/samples.ts';
+import { findProgram } from '../../../support/programs/kubectl.ts';
+import { root } from '../sweep.ts';
 
 const toys = `${root}test/checkers/test-controller/pod/toys`;
 let kubectlDirectory;

@@ -1,9 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { expect, it } from '@jest/globals';
 import {
   findCertificateLimits,
   issueCertificates,
-} from '../../../../checkers/test-controller/pod/certificates.js';
+} from '../../../../checkers/test-controller/pod/certificates.ts';
 
 const metadata = { namespace: 'system', name: 'tls' };
 const certificate = (spec) => ({

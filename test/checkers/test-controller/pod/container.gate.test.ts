@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   containerArguments,
   findOmittedFlags,
   resolveVariables,
-} from '../../../../checkers/test-controller/pod/container.js';
+} from '../../../../checkers/test-controller/pod/container.ts';
 
 it.each([
   [['/manager'], ['--leader-elect'], './bin/manager', '--leader-elect'],

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
 import {
   hideNodeVariables,
   restoreNodeVariables,
-} from '../../../../checkers/test-controller/pod/node-variables.js';
+} from '../../../../checkers/test-controller/pod/node-variables.ts';
 
 it("Node.js's variables reach the controller, and a manifest cannot add to them", () => {
   const env = { HOME: '/home', NODE_EXTRA_CA_CERTS: '/ca.crt', NODE_NAME: 'node-1' };

@@ -1,7 +1,6 @@
 import { homedir } from 'node:os';
-import { expect, it } from '@jest/globals';
-import { planPod } from '../../../../checkers/test-controller/pod/plan.js';
-import { explainUnmountable } from '../../../../checkers/test-controller/pod/sandbox.js';
+import { planPod } from '../../../../checkers/test-controller/pod/plan.ts';
+import { explainUnmountable } from '../../../../checkers/test-controller/pod/sandbox.ts';
 
 const deployment = (namespace, name) => ({
   apiVersion: 'apps/v1',

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { mentionsPath } from '../../../../checkers/test-controller/pod/sandbox.js';
+import { mentionsPath } from '../../../../checkers/test-controller/pod/sandbox.ts';
 
 it.each([
   ['/tmp/build', true],

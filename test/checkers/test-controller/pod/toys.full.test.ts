@@ -1,11 +1,10 @@
 // Sweeps small controllers that have the habits of kubebuilder projects.
 import { dirname } from 'node:path';
-import { expect } from '@jest/globals';
-import { probeSandbox } from '../../../../checkers/test-controller/pod/sandbox.js';
-import { writeFiles } from '../../../support/mock-servers/backend-server.js';
-import { findProgram } from '../../../support/programs/kubectl.js';
-import { sweepReport } from '../sweep.js';
-import { itNeeding } from '../../../support/needing.js';
+import { probeSandbox } from '../../../../checkers/test-controller/pod/sandbox.ts';
+import { writeFiles } from '../../../support/mock-servers/backend-server.ts';
+import { findProgram } from '../../../support/programs/kubectl.ts';
+import { sweepReport } from '../sweep.ts';
+import { itNeeding } from '../../../support/needing.ts';
 
 const itInSandbox = itNeeding('a working bwrap', (await probeSandbox()).isAvailable);
 const PATH = `${dirname(await findProgram('kubectl'))}:${process.env.PATH}`;

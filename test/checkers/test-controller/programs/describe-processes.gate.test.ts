@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
-import { KnownSecrets } from '../../../../checkers/repository/secrets/known-secrets.js';
-import { ContainerProcess } from '../../../../checkers/test-controller/programs/container-process.js';
+import { KnownSecrets } from '../../../../checkers/repository/secrets/known-secrets.ts';
+import { ContainerProcess } from '../../../../checkers/test-controller/programs/container-process.ts';
 import {
   excerptLogs,
   listFailures,
-} from '../../../../checkers/test-controller/programs/describe-processes.js';
-import { RunningPod } from '../../../../checkers/test-controller/programs/running-pod.js';
-import { redactReport } from '../../../../checkers/test-controller/report/redact.js';
+} from '../../../../checkers/test-controller/programs/describe-processes.ts';
+import { RunningPod } from '../../../../checkers/test-controller/programs/running-pod.ts';
+import { redactReport } from '../../../../checkers/test-controller/report/redact.ts';
 
 function processWith(state, run = {}) {
   const process = new ContainerProcess({}, state.previous);

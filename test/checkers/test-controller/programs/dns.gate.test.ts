@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { answerQuery } from '../../../../checkers/test-controller/programs/dns.js';
+import { answerQuery } from '../../../../checkers/test-controller/programs/dns.ts';
 
 const records = { 'db.local': ['10.0.0.7'] };
 const question = (type) => `024442056c6f63616c00${type}0001`;

@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
 import {
   argumentsOf,
   isControllerContainer,
-} from '../../../../checkers/test-controller/programs/rules.js';
+} from '../../../../checkers/test-controller/programs/rules.ts';
 
 it.each([
   [{ program: 'etcd' }, { command: ['/bin/etcd', '-a'], args: ['-b'] }, ['-a', '-b']],

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { RunningPod } from '../../../../checkers/test-controller/programs/running-pod.js';
-import { writeFiles } from '../../../support/mock-servers/backend-server.js';
+import { RunningPod } from '../../../../checkers/test-controller/programs/running-pod.ts';
+import { writeFiles } from '../../../support/mock-servers/backend-server.ts';
 
 /** Starts the program of a running container, and returns the Pod. */
 async function start(join, volumeMounts = []) {

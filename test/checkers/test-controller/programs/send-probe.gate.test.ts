@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, it } from '@jest/globals';
-import { sendProbe } from '../../../../checkers/test-controller/programs/send-probe.js';
-import { onTestFinished } from '../../../support/cleanup.js';
+import { sendProbe } from '../../../../checkers/test-controller/programs/send-probe.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
 
 it.each([
   ['/200', 'passed'],

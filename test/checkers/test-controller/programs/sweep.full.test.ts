@@ -16,13 +16,12 @@ import {
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { expect, it } from '@jest/globals';
-import { fallBackOnError } from '../../../../checkers/fall-back-on-error.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { describeWithPodNetwork } from '../../../support/programs/describe-with-pod-network.js';
-import { program } from '../../../support/program.js';
-import { until } from '../../../support/until.js';
-import { root } from '../sweep.js';
+import { fallBackOnError } from '../../../../checkers/fall-back-on-error.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { describeWithPodNetwork } from '../../../support/programs/describe-with-pod-network.ts';
+import { program } from '../../../support/program.ts';
+import { until } from '../../../support/until.ts';
+import { root } from '../sweep.ts';
 
 const nobody = { uid: 65534, gid: 65534 };
 const canUseNobody =

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { groupByHarm } from '../../../../checkers/test-controller/report/finding-groups.js';
+import { groupByHarm } from '../../../../checkers/test-controller/report/finding-groups.ts';
 
 const field = (object, path) => ({ type: 'field', object, field: path });
 const harms = {

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { KnownSecrets } from '../../../../checkers/repository/secrets/known-secrets.js';
-import { shortenValues } from '../../../../checkers/test-controller/compare/shown-values.js';
-import { redactReport } from '../../../../checkers/test-controller/report/redact.js';
+import { KnownSecrets } from '../../../../checkers/repository/secrets/known-secrets.ts';
+import { shortenValues } from '../../../../checkers/test-controller/compare/shown-values.ts';
+import { redactReport } from '../../../../checkers/test-controller/report/redact.ts';
 
 const password = 'correct-horse-battery';
 const label = '[Secret db/password]';

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { Results } from '../../../../checkers/test-controller/report/results.js';
+import { Results } from '../../../../checkers/test-controller/report/results.ts';
 
 it('Results lists the note about a stuck step first, and keeps the order of the others', () => {
   const results = new Results({ accept: [], replayCommand: (id) => id });

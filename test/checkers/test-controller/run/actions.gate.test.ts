@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.js';
-import { performAction } from '../../../../checkers/test-controller/run/actions.js';
-import { sleep, systemClock } from '../../../../runtime/time/clock.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { inputs } from '../sweep.js';
+import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.ts';
+import { performAction } from '../../../../checkers/test-controller/run/actions.ts';
+import { sleep, systemClock } from '../../../../runtime/time/clock.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { inputs } from '../sweep.ts';
 
 it('an apply step drops a null that the schema rejects, and reports other errors', async () => {
   const [crd, sample] = ['crd', 'sample'].map((name) =>

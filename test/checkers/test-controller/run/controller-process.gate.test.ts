@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { ControllerProcess } from '../../../../checkers/test-controller/run/controller-process.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { until } from '../../../support/until.js';
+import { ControllerProcess } from '../../../../checkers/test-controller/run/controller-process.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { until } from '../../../support/until.ts';
 
 it('logSince returns the later lines, also after the log has dropped its oldest', async () => {
   const controller = new ControllerProcess({

@@ -1,14 +1,13 @@
 import { readFile } from 'node:fs/promises';
-import { expect, it } from '@jest/globals';
-import { openEnvironment } from '../../../../checkers/test-controller/run/environment.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
+import { openEnvironment } from '../../../../checkers/test-controller/run/environment.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
 import {
   interceptConnections,
   startBackend,
   writeFiles,
-} from '../../../support/mock-servers/backend-server.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { pod } from '../../../support/objects/objects.js';
+} from '../../../support/mock-servers/backend-server.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { pod } from '../../../support/objects/objects.ts';
 
 async function open() {
   const { cluster, client, controls, kubeconfigPath, close } = await openEnvironment({

@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   condenseLine,
   excerptFaultLog,
   excerptLog,
   excerptRequests,
   withoutStackFrames,
-} from '../../../../checkers/test-controller/run/evidence.js';
+} from '../../../../checkers/test-controller/run/evidence.ts';
 
 const request = (verb, fields = {}) => ({
   verb,

@@ -1,8 +1,7 @@
-import { expect } from '@jest/globals';
-import { Command } from '../../../../checkers/command.js';
-import { probeSandbox, sandboxCommand } from '../../../../checkers/test-controller/pod/sandbox.js';
-import { countFailedConnections } from '../../../../checkers/test-controller/run/failed-connections.js';
-import { itNeeding } from '../../../support/needing.js';
+import { Command } from '../../../../checkers/command.ts';
+import { probeSandbox, sandboxCommand } from '../../../../checkers/test-controller/pod/sandbox.ts';
+import { countFailedConnections } from '../../../../checkers/test-controller/run/failed-connections.ts';
+import { itNeeding } from '../../../support/needing.ts';
 
 const itInSandbox = itNeeding('a working bwrap', (await probeSandbox()).isAvailable);
 

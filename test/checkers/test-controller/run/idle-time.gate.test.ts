@@ -1,10 +1,9 @@
-import { expect, it } from '@jest/globals';
 import {
   addTick,
   nextTickMs,
   noIdleTime,
   restartQuietPeriod,
-} from '../../../../checkers/test-controller/run/idle-time.js';
+} from '../../../../checkers/test-controller/run/idle-time.ts';
 
 const idleTick = { elapsedMs: 25, hadSpareTime: true };
 const starting = { idleMs: 1000, quietForMs: 100, silentForMs: 50, idleTicks: 2 };

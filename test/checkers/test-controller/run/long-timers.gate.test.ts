@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { LongTimers } from '../../../../checkers/test-controller/run/long-timers.js';
-import { retryLabel } from '../../../../controllers/framework/reconcile/runner.js';
-import { SimulatedClock } from '../../../../controllers/framework/reconcile/simulated-clock.js';
+import { LongTimers } from '../../../../checkers/test-controller/run/long-timers.ts';
+import { retryLabel } from '../../../../controllers/framework/reconcile/runner.ts';
+import { SimulatedClock } from '../../../../controllers/framework/reconcile/simulated-clock.ts';
 
 /** Sets timers in a step with a quiet period of 3 s, and lets a minute pass. */
 function runStep(cleanDelaysMs, delaysMs, label = 'kubelet') {

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { PermissionUse } from '../../../../checkers/test-controller/run/permissions.js';
-import { start } from '../../../support/servers/cluster-in-process.js';
+import { PermissionUse } from '../../../../checkers/test-controller/run/permissions.ts';
+import { start } from '../../../support/servers/cluster-in-process.ts';
 
 it('PermissionUse counts a WebSocket exec as a create, and a streaming list as a list', async () => {
   const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'exec' } };

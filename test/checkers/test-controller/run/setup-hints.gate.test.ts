@@ -1,7 +1,6 @@
 import { mkdirSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { findSetupProblem } from '../../../../checkers/test-controller/run/setup-hints.js';
-import { writeFiles } from '../../../support/mock-servers/backend-server.js';
+import { findSetupProblem } from '../../../../checkers/test-controller/run/setup-hints.ts';
+import { writeFiles } from '../../../support/mock-servers/backend-server.ts';
 
 it.each([
   ["Error: Cannot find module '/app/operater.js'", 'could not load its code'],

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { Stopwatch } from '../../../../checkers/test-controller/run/stopwatch.js';
+import { Stopwatch } from '../../../../checkers/test-controller/run/stopwatch.ts';
 
 it('Stopwatch gives up on a controller that is never idle, but not on a slow machine', () => {
   let nowMs = 0;

@@ -1,20 +1,19 @@
 import { randomUUID } from 'node:crypto';
-import { describe, expect, it } from '@jest/globals';
-import { findUnwrittenKinds } from '../../../../checkers/test-controller/clean-runs/clean-remarks.js';
+import { findUnwrittenKinds } from '../../../../checkers/test-controller/clean-runs/clean-remarks.ts';
 import {
   findStuckSteps,
   toStuckNote,
-} from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
+} from '../../../../checkers/test-controller/clean-runs/stuck-steps.ts';
 import {
   compareWork,
   writesBetween,
-} from '../../../../checkers/test-controller/compare/compare-work.js';
-import { compare } from '../../../../checkers/test-controller/compare/compare.js';
-import { allFaults } from '../../../../checkers/test-controller/faults/catalog.js';
-import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
-import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
-import { allAssumptions, rate } from '../../../../checkers/test-controller/verdict/assumptions.js';
-import { expectationOf, object, snapshotOf } from '../snapshots.js';
+} from '../../../../checkers/test-controller/compare/compare-work.ts';
+import { compare } from '../../../../checkers/test-controller/compare/compare.ts';
+import { allFaults } from '../../../../checkers/test-controller/faults/catalog.ts';
+import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.ts';
+import { planRuns } from '../../../../checkers/test-controller/faults/plan.ts';
+import { allAssumptions, rate } from '../../../../checkers/test-controller/verdict/assumptions.ts';
+import { expectationOf, object, snapshotOf } from '../snapshots.ts';
 
 const widget = (fields, metadata = {}) => object('Widget', { name: 'w', ...metadata }, fields);
 const spec = (value) => [widget({ spec: { size: 1, ...value } })];

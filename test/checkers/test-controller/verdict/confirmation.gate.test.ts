@@ -1,7 +1,6 @@
-import { expect, it, jest } from '@jest/globals';
-import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
-import { Slots } from '../../../../checkers/test-controller/run/slots.js';
-import { Confirmation } from '../../../../checkers/test-controller/verdict/confirmation.js';
+import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.ts';
+import { Slots } from '../../../../checkers/test-controller/run/slots.ts';
+import { Confirmation } from '../../../../checkers/test-controller/verdict/confirmation.ts';
 
 const duplicate = { type: 'surplus', object: 'Job default/backup-*' };
 function deviated(fields = {}) {

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { judgeStep, phaseOf } from '../../../../checkers/test-controller/verdict/verdict.js';
+import { judgeStep, phaseOf } from '../../../../checkers/test-controller/verdict/verdict.ts';
 
 it.each([
   [{ quietForMs: 999 }, 'working'],

@@ -1,7 +1,6 @@
 import { rmSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { tryRepository } from '../../../../checkers/try/cases/run-repository.js';
-import { runCli } from '../../../cli/in-process.js';
+import { tryRepository } from '../../../../checkers/try/cases/run-repository.ts';
+import { runCli } from '../../../cli/in-process.ts';
 import {
   gitRepository,
   helmRelease,
@@ -9,9 +8,9 @@ import {
   source,
   url,
   withSpec,
-} from '../gitops/flux-objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { runTry } from '../run-try.js';
+} from '../gitops/flux-objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { runTry } from '../run-try.ts';
 import {
   chart,
   commit,
@@ -20,7 +19,7 @@ import {
   git,
   writeFiles,
   type Files,
-} from './test-repository.js';
+} from './test-repository.ts';
 
 putProgramsOnPath();
 

@@ -1,10 +1,9 @@
 import { rmSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { tryRepository } from '../../../../checkers/try/cases/run-repository.js';
-import { helmRelease, source, url } from '../gitops/flux-objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { runTry } from '../run-try.js';
-import { chart, configMap, enterRepository, git, writeFiles } from './test-repository.js';
+import { tryRepository } from '../../../../checkers/try/cases/run-repository.ts';
+import { helmRelease, source, url } from '../gitops/flux-objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { runTry } from '../run-try.ts';
+import { chart, configMap, enterRepository, git, writeFiles } from './test-repository.ts';
 
 putProgramsOnPath();
 

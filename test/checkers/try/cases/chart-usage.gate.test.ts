@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { ChartUsage, isAuxiliary } from '../../../../checkers/try/cases/chart-usage.js';
-import { chartFile, enterRepository } from '../repository-files.js';
+import { ChartUsage, isAuxiliary } from '../../../../checkers/try/cases/chart-usage.ts';
+import { chartFile, enterRepository } from '../repository-files.ts';
 
 const files = {
   'Chart.yaml': chartFile('web'),

@@ -3,15 +3,14 @@ import { once } from 'node:events';
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { tryInstall } from '../../../../checkers/index.js';
-import { runCli } from '../../../cli/in-process.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { kustomization, source } from '../gitops/flux-objects.js';
-import { app, object } from '../objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { runTry, write } from '../run-try.js';
-import { chart, configMap, enterRepository, writeFiles } from './test-repository.js';
+import { tryInstall } from '../../../../checkers/index.ts';
+import { runCli } from '../../../cli/in-process.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { kustomization, source } from '../gitops/flux-objects.ts';
+import { app, object } from '../objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { runTry, write } from '../run-try.ts';
+import { chart, configMap, enterRepository, writeFiles } from './test-repository.ts';
 
 putProgramsOnPath();
 

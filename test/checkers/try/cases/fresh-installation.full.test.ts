@@ -1,10 +1,9 @@
 // Tests that --upgrade-from-ref also finds what only a fresh installation of the new version meets.
-import { describe, expect, it } from '@jest/globals';
-import { job } from '../../../support/objects/workloads.js';
-import { account, app, secret, usesSecret } from '../objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { runTry } from '../run-try.js';
-import { chart, commit, configMap, enterRepository } from './test-repository.js';
+import { job } from '../../../support/objects/workloads.ts';
+import { account, app, secret, usesSecret } from '../objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { runTry } from '../run-try.ts';
+import { chart, commit, configMap, enterRepository } from './test-repository.ts';
 
 putProgramsOnPath();
 

@@ -4,14 +4,13 @@ import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from '@jest/globals';
-import { fallBackOnError } from '../../../../checkers/fall-back-on-error.js';
-import { tryRepository } from '../../../../checkers/index.js';
-import { runCli } from '../../../cli/in-process.js';
-import { until } from '../../../support/until.js';
-import { claim } from '../../../support/objects/workloads.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { chart, commit, configMap, enterRepository, writeFiles } from './test-repository.js';
+import { fallBackOnError } from '../../../../checkers/fall-back-on-error.ts';
+import { tryRepository } from '../../../../checkers/index.ts';
+import { runCli } from '../../../cli/in-process.ts';
+import { until } from '../../../support/until.ts';
+import { claim } from '../../../support/objects/workloads.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { chart, commit, configMap, enterRepository, writeFiles } from './test-repository.ts';
 
 putProgramsOnPath();
 

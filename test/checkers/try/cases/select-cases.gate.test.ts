@@ -1,9 +1,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { selectCases } from '../../../../checkers/try/cases/select-cases.js';
-import { UsageError } from '../../../../runtime/options/flag-parser.js';
-import { blocksOf } from '../../../docs/pages.js';
-import { chart, configMap, enterRepository, git, writeFiles } from './test-repository.js';
+import { selectCases } from '../../../../checkers/try/cases/select-cases.ts';
+import { UsageError } from '../../../../runtime/options/flag-parser.ts';
+import { blocksOf } from '../../../docs/pages.ts';
+import { chart, configMap, enterRepository, git, writeFiles } from './test-repository.ts';
 
 const files = {
   ...chart('charts/web'),

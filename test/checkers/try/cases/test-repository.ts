@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from '../../../support/cleanup.js';
+import { onTestFinished } from '../../../support/cleanup.ts';
 
 export type Files = Record<string, string | Buffer | object>;
 

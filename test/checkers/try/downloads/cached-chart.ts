@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { object } from '../objects.js';
-import { chart, enterRepository, writeFiles } from '../cases/test-repository.js';
+import { object } from '../objects.ts';
+import { chart, enterRepository, writeFiles } from '../cases/test-repository.ts';
 
 /** Nothing listens on this port. */
 export const refusingRepository = 'http://127.0.0.1:1';

@@ -1,11 +1,10 @@
 // Pulls charts with the real Helm from servers on loopback.
 import { readdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { ChartStore } from '../../../../checkers/repository/downloads/chart-store.js';
-import { parseTag, parseVersion } from '../../../../checkers/repository/helm/remote-chart.js';
-import { resolveOptions } from '../../../../checkers/try/input/options.js';
-import { writeFiles } from '../run-try.js';
+import { ChartStore } from '../../../../checkers/repository/downloads/chart-store.ts';
+import { parseTag, parseVersion } from '../../../../checkers/repository/helm/remote-chart.ts';
+import { resolveOptions } from '../../../../checkers/try/input/options.ts';
+import { writeFiles } from '../run-try.ts';
 import {
   describeWithRegistry,
   helm,
@@ -13,7 +12,7 @@ import {
   password,
   useHelmRepository,
   useRegistry,
-} from './chart-servers.js';
+} from './chart-servers.ts';
 
 const versions = ['1.0.0', '1.1.0', '2.0.0+b1'];
 const server = useHelmRepository(versions);

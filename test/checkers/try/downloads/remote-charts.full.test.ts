@@ -1,13 +1,12 @@
 // Runs `frontdesk try` on projects whose charts and dependencies are on servers on loopback.
 import { mkdirSync, copyFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
 import { dump } from 'js-yaml';
-import { runCli } from '../../../cli/in-process.js';
-import { deployment } from '../../../support/objects/workloads.js';
-import { object } from '../objects.js';
-import { chart, commit, enterRepository, git, writeFiles } from '../cases/test-repository.js';
-import { runTry } from '../run-try.js';
-import { describeWithRegistry, useHelmRepository, useRegistry } from './chart-servers.js';
+import { runCli } from '../../../cli/in-process.ts';
+import { deployment } from '../../../support/objects/workloads.ts';
+import { object } from '../objects.ts';
+import { chart, commit, enterRepository, git, writeFiles } from '../cases/test-repository.ts';
+import { runTry } from '../run-try.ts';
+import { describeWithRegistry, useHelmRepository, useRegistry } from './chart-servers.ts';
 
 const server = useHelmRepository(['1.0.0', '1.1.0', '2.0.0']);
 const cache = '--chart-cache=../cache';

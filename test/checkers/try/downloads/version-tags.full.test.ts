@@ -1,10 +1,9 @@
 // A registry's tag may start with `v`, which Helm and Flux treat differently.
-import { expect, it } from '@jest/globals';
-import { ChartStore } from '../../../../checkers/repository/downloads/chart-store.js';
-import { parseVersion } from '../../../../checkers/repository/helm/remote-chart.js';
-import { resolveOptions } from '../../../../checkers/try/input/options.js';
-import { writeFiles } from '../run-try.js';
-import { describeWithRegistry, useHelmRepository, useRegistry } from './chart-servers.js';
+import { ChartStore } from '../../../../checkers/repository/downloads/chart-store.ts';
+import { parseVersion } from '../../../../checkers/repository/helm/remote-chart.ts';
+import { resolveOptions } from '../../../../checkers/try/input/options.ts';
+import { writeFiles } from '../run-try.ts';
+import { describeWithRegistry, useHelmRepository, useRegistry } from './chart-servers.ts';
 
 describeWithRegistry('ChartStore with the tags 1.0.0 and v3.0.0', () => {
   const versions = ['1.0.0', 'v3.0.0'];

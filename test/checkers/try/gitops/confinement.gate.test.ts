@@ -1,9 +1,8 @@
 import { symlinkSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { configMap, object } from '../objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { chartFile, enterRepository } from '../repository-files.js';
-import { runTry, writeFiles } from '../run-try.js';
+import { configMap, object } from '../objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { chartFile, enterRepository } from '../repository-files.ts';
+import { runTry, writeFiles } from '../run-try.ts';
 import {
   gitRepository,
   helmRelease,
@@ -11,7 +10,7 @@ import {
   namesOf,
   source,
   sourceRef,
-} from './flux-objects.js';
+} from './flux-objects.ts';
 
 putProgramsOnPath();
 

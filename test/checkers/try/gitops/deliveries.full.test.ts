@@ -1,12 +1,11 @@
 // Tests the order, pruning and options of deliveries, and the flags that compare two versions.
 import { rmSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../../cli/in-process.js';
-import { claim, job } from '../../../support/objects/workloads.js';
-import { account, app, configMap, crd, object, secret, usesSecret } from '../objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { enterRepository, git, writeFiles } from '../cases/test-repository.js';
-import { runTry } from '../run-try.js';
+import { runCli } from '../../../cli/in-process.ts';
+import { claim, job } from '../../../support/objects/workloads.ts';
+import { account, app, configMap, crd, object, secret, usesSecret } from '../objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { enterRepository, git, writeFiles } from '../cases/test-repository.ts';
+import { runTry } from '../run-try.ts';
 import {
   application,
   gitRepository,
@@ -17,7 +16,7 @@ import {
   sourceRef,
   url,
   withSpec,
-} from './flux-objects.js';
+} from './flux-objects.ts';
 
 putProgramsOnPath();
 

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { isAboutHiddenValue } from '../../../../checkers/try/installers/gitops/reconcile/hidden-fields.js';
+import { isAboutHiddenValue } from '../../../../checkers/try/installers/gitops/reconcile/hidden-fields.ts';
 
 const hiddenFields = [
   ['database', 'port'],

@@ -2,17 +2,16 @@
 // Helm 3 and Helm 4.
 import { execFileSync } from 'node:child_process';
 import { symlinkSync, truncateSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { putProgramsOnPath } from '../programs-on-path.js';
+import { putProgramsOnPath } from '../programs-on-path.ts';
 import {
   chart,
   configMap,
   enterRepository,
   writeFiles,
   type Files,
-} from '../cases/test-repository.js';
-import { runTry } from '../run-try.js';
-import { helmRelease, kustomization, source, sourceRef, withSpec } from './flux-objects.js';
+} from '../cases/test-repository.ts';
+import { runTry } from '../run-try.ts';
+import { helmRelease, kustomization, source, sourceRef, withSpec } from './flux-objects.ts';
 
 putProgramsOnPath();
 

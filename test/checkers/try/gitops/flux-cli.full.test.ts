@@ -3,21 +3,20 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
-import { expect, it } from '@jest/globals';
 import { dump, loadAll } from 'js-yaml';
-import { resolveOptions } from '../../../../checkers/try/input/options.js';
-import { fluxHelmRelease } from '../../../../checkers/repository/flux/flux-helm-release.js';
-import { fluxKustomization } from '../../../../checkers/repository/flux/flux-kustomization.js';
-import { expandPaths } from '../../../../checkers/repository/model/spec-fields.js';
-import { runTry as runEngine } from '../../../../checkers/try/run.js';
-import { findProgram } from '../../../../runtime/process/programs.js';
-import { app, configMap } from '../objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { enterRepository } from '../repository-files.js';
-import { fixture, runTry, write } from '../run-try.js';
-import { expansions, invalidExpressions, variables } from '../../repository/flux/expressions.js';
-import { kustomization, source } from './flux-objects.js';
-import { describeNeeding } from '../../../support/needing.js';
+import { resolveOptions } from '../../../../checkers/try/input/options.ts';
+import { fluxHelmRelease } from '../../../../checkers/repository/flux/flux-helm-release.ts';
+import { fluxKustomization } from '../../../../checkers/repository/flux/flux-kustomization.ts';
+import { expandPaths } from '../../../../checkers/repository/model/spec-fields.ts';
+import { runTry as runEngine } from '../../../../checkers/try/run.ts';
+import { findProgram } from '../../../../runtime/process/programs.ts';
+import { app, configMap } from '../objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { enterRepository } from '../repository-files.ts';
+import { fixture, runTry, write } from '../run-try.ts';
+import { expansions, invalidExpressions, variables } from '../../repository/flux/expressions.ts';
+import { kustomization, source } from './flux-objects.ts';
+import { describeNeeding } from '../../../support/needing.ts';
 
 putProgramsOnPath();
 

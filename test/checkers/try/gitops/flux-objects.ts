@@ -1,5 +1,5 @@
 // Builders of Flux and Argo CD objects whose source is the repository of the test.
-import { object } from '../objects.js';
+import { object } from '../objects.ts';
 
 export const url = 'https://git.example.com/team/fleet';
 export const withSpec =

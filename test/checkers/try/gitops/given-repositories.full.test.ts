@@ -1,10 +1,9 @@
 // Runs `try` on the small Flux and Argo CD repositories of inputs/gitops/. Their results are those of
 // the flux CLI, of kube-apiserver, or of the controllers' documentation.
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { commit, enterRepository, git } from '../cases/test-repository.js';
-import { fixture, runTry } from '../run-try.js';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { commit, enterRepository, git } from '../cases/test-repository.ts';
+import { fixture, runTry } from '../run-try.ts';
 
 putProgramsOnPath();
 

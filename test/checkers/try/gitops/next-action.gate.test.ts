@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { passivePolicy } from '../../../../checkers/repository/model/delivery.js';
-import { DeliveryGraph } from '../../../../checkers/try/installers/gitops/reconcile/delivery-graph.js';
-import { chooseNextAction } from '../../../../checkers/try/installers/gitops/reconcile/next-action.js';
+import { passivePolicy } from '../../../../checkers/repository/model/delivery.ts';
+import { DeliveryGraph } from '../../../../checkers/try/installers/gitops/reconcile/delivery-graph.ts';
+import { chooseNextAction } from '../../../../checkers/try/installers/gitops/reconcile/next-action.ts';
 
 const target = (name: string) => ({ kind: 'Kustomization', namespace: 'default', name });
 const delivery = (name: string, dependsOn: string[] = [], objects: object[] = []) => ({

@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   afterInspection,
   afterPoll,
   chooseAction,
   initialWaitState,
   pollIntervalMs,
-} from '../../../../checkers/try/installers/wait-detection.js';
+} from '../../../../checkers/try/installers/wait-detection.ts';
 
 const helm = (verb) => ({ verb, userAgent: 'Helm' });
 const kubectl = (verb) => ({ verb, userAgent: 'kubectl' });

@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { isExplained } from '../../../../checkers/try/phases/run-step.js';
+import { isExplained } from '../../../../checkers/try/phases/run-step.ts';
 
 const web = { kind: 'Deployment', namespace: 'shop', name: 'web' };
 const serverMessage = 'Deployment.apps "web" is invalid: "make && run": field is immutable';

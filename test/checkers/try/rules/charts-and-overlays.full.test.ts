@@ -1,7 +1,6 @@
 // Tests the exact results for the mistakes that are specific to Helm and kustomize, and their variants.
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../../cli/in-process.js';
-import { claim, job, service } from '../../../support/objects/workloads.js';
+import { runCli } from '../../../cli/in-process.ts';
+import { claim, job, service } from '../../../support/objects/workloads.ts';
 import {
   accountWith,
   app,
@@ -12,10 +11,10 @@ import {
   secret,
   template,
   usesSecret,
-} from '../objects.js';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import * as repository from '../cases/test-repository.js';
-import { fixture, runTry, write, writeFiles } from '../run-try.js';
+} from '../objects.ts';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import * as repository from '../cases/test-repository.ts';
+import { fixture, runTry, write, writeFiles } from '../run-try.ts';
 
 putProgramsOnPath();
 

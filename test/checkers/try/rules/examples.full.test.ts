@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { putProgramsOnPath } from '../programs-on-path.js';
-import { runTry } from '../run-try.js';
-import { examples } from './examples.js';
+import { putProgramsOnPath } from '../programs-on-path.ts';
+import { runTry } from '../run-try.ts';
+import { examples } from './examples.ts';
 
 putProgramsOnPath();
 

@@ -9,7 +9,7 @@ import {
   job,
   service,
   volume,
-} from '../../../support/objects/workloads.js';
+} from '../../../support/objects/workloads.ts';
 import {
   account,
   app,
@@ -22,11 +22,11 @@ import {
   object,
   secret,
   usesSecret,
-} from '../objects.js';
-import { refusingRepository, remoteChart } from '../downloads/cached-chart.js';
-import { kustomization, source } from '../gitops/flux-objects.js';
-import * as repository from '../cases/test-repository.js';
-import { fixture, write, writeFiles } from '../run-try.js';
+} from '../objects.ts';
+import { refusingRepository, remoteChart } from '../downloads/cached-chart.ts';
+import { kustomization, source } from '../gitops/flux-objects.ts';
+import * as repository from '../cases/test-repository.ts';
+import { fixture, write, writeFiles } from '../run-try.ts';
 
 const input = (path: string) => fixture(`inputs/${path}`);
 /** With both a name and a namespace, a chart has no second installation. */

@@ -1,8 +1,7 @@
 // One mistake gives one finding, however often the server or a controller reports it.
-import { expect, it } from '@jest/globals';
-import { autoscaler } from '../../../support/objects/workloads.js';
-import { app } from '../objects.js';
-import { runTry, write } from '../run-try.js';
+import { autoscaler } from '../../../support/objects/workloads.ts';
+import { app } from '../objects.ts';
+import { runTry, write } from '../run-try.ts';
 
 it('a port name that three containers share is one note', async () => {
   const containers = ['a', 'b', 'c'].map((name, index) => ({

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { checkAddresses } from '../../../../checkers/try/side-installations/addresses.js';
-import { Renaming } from '../../../../checkers/try/rules/shared/renaming.js';
-import { service } from '../../../support/objects/workloads.js';
-import { snapshotOf } from '../fake-snapshot.js';
-import { app } from '../objects.js';
+import { checkAddresses } from '../../../../checkers/try/side-installations/addresses.ts';
+import { Renaming } from '../../../../checkers/try/rules/shared/renaming.ts';
+import { service } from '../../../support/objects/workloads.ts';
+import { snapshotOf } from '../fake-snapshot.ts';
+import { app } from '../objects.ts';
 
 it.each([
   ['http://RELEASE.default.svc.cluster.local:8080/status', {}, false],

@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { missingServiceAccountRule } from '../../../../checkers/try/rules/installation/missing-objects.js';
-import { findNewProblems } from '../../../../checkers/try/side-installations/new-problems.js';
-import { Renaming } from '../../../../checkers/try/rules/shared/renaming.js';
+import { missingServiceAccountRule } from '../../../../checkers/try/rules/installation/missing-objects.ts';
+import { findNewProblems } from '../../../../checkers/try/side-installations/new-problems.ts';
+import { Renaming } from '../../../../checkers/try/rules/shared/renaming.ts';
 
 const missingAccount = (binding: string, namespace: string, account: string) => ({
   rule: missingServiceAccountRule,

@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { findDifferences, findLowestRelease } from '../../../../checkers/try/versions/compare.js';
-import { parseRelease } from '../../../../apiserver/releases/release.js';
-import { findUses } from '../../../../checkers/try/versions/find-uses.js';
-import { caseName, probes } from './cases.js';
-import { answersFile } from './observe.js';
+import { findDifferences, findLowestRelease } from '../../../../checkers/try/versions/compare.ts';
+import { parseRelease } from '../../../../apiserver/releases/release.ts';
+import { findUses } from '../../../../checkers/try/versions/find-uses.ts';
+import { caseName, probes } from './cases.ts';
+import { answersFile } from './observe.ts';
 
 const { answers } = JSON.parse(readFileSync(answersFile, 'utf8'));
 

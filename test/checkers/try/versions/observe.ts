@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../../docs/pages.js';
-import { caseName, probes } from './cases.js';
+import { root } from '../../../docs/pages.ts';
+import { caseName, probes } from './cases.ts';
 
 export const answersFile = join(root, 'test/checkers/try/versions/answers.json');
 export const servedFile = join(root, 'test/checkers/try/versions/served.json');

@@ -7,18 +7,18 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startCluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
-import { EnvtestCertificates } from '../../../support/certificates/envtest-certificates.js';
-import { EtcdProcess } from '../../../support/programs/etcd-process.js';
-import { withRealApiServer } from '../../../support/programs/real-apiserver.js';
+import { startCluster } from '../../../../cluster/index.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
+import { EnvtestCertificates } from '../../../support/certificates/envtest-certificates.ts';
+import { EtcdProcess } from '../../../support/programs/etcd-process.ts';
+import { withRealApiServer } from '../../../support/programs/real-apiserver.ts';
 import {
   answersFile,
   formatServed,
   observeCases,
   observeDiscovery,
   servedFile,
-} from './observe.js';
+} from './observe.ts';
 
 const answers: Record<string, Record<string, string>> = {};
 const served: object[] = [];

@@ -1,10 +1,9 @@
 // Compares frontdesk as each older release with the recording of that release's kube-apiserver.
 import { readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../../../cluster/index.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { answersFile, observeCases, observeDiscovery, servedFile } from './observe.js';
+import { startCluster } from '../../../../cluster/index.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { answersFile, observeCases, observeDiscovery, servedFile } from './observe.ts';
 
 const { answers } = JSON.parse(readFileSync(answersFile, 'utf8'));
 const { releases, discovery, stored } = JSON.parse(readFileSync(servedFile, 'utf8'));

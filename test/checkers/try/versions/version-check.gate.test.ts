@@ -1,11 +1,10 @@
-import { expect, it } from '@jest/globals';
-import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.js';
-import { reportedRelease, VersionCheck } from '../../../../checkers/try/versions/version-check.js';
-import { runCli } from '../../../cli/in-process.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { autoscaler, deployment } from '../../../support/objects/workloads.js';
-import { fixture, runTry, write } from '../run-try.js';
+import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.ts';
+import { reportedRelease, VersionCheck } from '../../../../checkers/try/versions/version-check.ts';
+import { runCli } from '../../../cli/in-process.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { autoscaler, deployment } from '../../../support/objects/workloads.ts';
+import { fixture, runTry, write } from '../run-try.ts';
 
 const tooNew = ['-f', fixture('inputs/field-too-new.yaml')];
 const pod = (name, spec) => ({

@@ -11,13 +11,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../../cli/in-process.js';
-import { crd, widget as customResource } from '../../../cli/lsp/manifests.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { application, chart, check, edit, validate } from '../check.js';
+import { runCli } from '../../../cli/in-process.ts';
+import { crd, widget as customResource } from '../../../cli/lsp/manifests.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { application, chart, check, edit, validate } from '../check.ts';
 
 putProgramsOnPath();
 

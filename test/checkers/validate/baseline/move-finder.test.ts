@@ -1,7 +1,6 @@
 // The other tests of moves are in baseline.gate.test.ts, which needs Helm and kustomize.
-import { expect, it } from '@jest/globals';
-import { useFiles } from '../../../support/use-files.js';
-import { check } from '../check.js';
+import { useFiles } from '../../../support/use-files.ts';
+import { check } from '../check.ts';
 
 it.each([
   ['an error', 'accepts', 'error', []],

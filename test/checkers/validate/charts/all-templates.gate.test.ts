@@ -1,9 +1,8 @@
 import { execSync } from 'node:child_process';
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../../cli/in-process.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { chart, check, edit, validate } from '../check.js';
+import { runCli } from '../../../cli/in-process.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { chart, check, edit, validate } from '../check.ts';
 
 putProgramsOnPath();
 

@@ -1,13 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { runCli } from '../../../cli/in-process.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { findProgram } from '../../../support/programs/kubectl.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { chart, check, edit, validate } from '../check.js';
+import { runCli } from '../../../cli/in-process.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { findProgram } from '../../../support/programs/kubectl.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { chart, check, edit, validate } from '../check.ts';
 
 putProgramsOnPath();
 

@@ -1,14 +1,13 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { runHelmTemplate } from '../../../../checkers/repository/helm/helm-template.js';
-import { runCli } from '../../../cli/in-process.js';
-import { startBackend } from '../../../support/mock-servers/backend-server.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { chart, check, edit, validate } from '../check.js';
+import { runHelmTemplate } from '../../../../checkers/repository/helm/helm-template.ts';
+import { runCli } from '../../../cli/in-process.ts';
+import { startBackend } from '../../../support/mock-servers/backend-server.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { chart, check, edit, validate } from '../check.ts';
 
 putProgramsOnPath();
 

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { application, chart, check, edit, validate } from '../check.js';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { application, chart, check, edit, validate } from '../check.ts';
 
 putProgramsOnPath();
 

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { runValidate } from '../../../../checkers/validate/run.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { check } from '../check.js';
+import { runValidate } from '../../../../checkers/validate/run.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { check } from '../check.ts';
 
 putProgramsOnPath();
 

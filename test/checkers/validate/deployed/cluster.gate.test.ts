@@ -1,11 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { runValidate } from '../../../../checkers/validate/run.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { chart, check, edit, validate } from '../check.js';
+import { runValidate } from '../../../../checkers/validate/run.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { chart, check, edit, validate } from '../check.ts';
 
 putProgramsOnPath();
 

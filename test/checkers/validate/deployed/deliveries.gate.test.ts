@@ -1,10 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { useFiles } from '../../../support/use-files.js';
-import { useRepository } from '../../repository/private-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { chart, check, edit, validate } from '../check.js';
+import { useFiles } from '../../../support/use-files.ts';
+import { useRepository } from '../../repository/private-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { chart, check, edit, validate } from '../check.ts';
 
 putProgramsOnPath();
 

@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { useFiles } from '../../../support/use-files.js';
-import { useHelmRepository } from '../../try/downloads/chart-servers.js';
-import { check, validate } from '../check.js';
+import { useFiles } from '../../../support/use-files.ts';
+import { useHelmRepository } from '../../try/downloads/chart-servers.ts';
+import { check, validate } from '../check.ts';
 
 describe('a remote chart', () => {
   const repository = useHelmRepository(['1.0.0']);

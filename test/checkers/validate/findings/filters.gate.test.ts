@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { filters } from '../../../../checkers/validate/findings/filters.js';
+import { filters } from '../../../../checkers/validate/findings/filters.ts';
 
 it('the README has each filter with its outcome, in the same order', () => {
   const page = readFileSync(

@@ -2,17 +2,16 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { listPrograms } from '../../../../checkers/repository/kustomize/choose-program.js';
+import { listPrograms } from '../../../../checkers/repository/kustomize/choose-program.ts';
 import {
   builtInPluginPaths,
   kustomizationPaths,
-} from '../../../../checkers/repository/kustomize/fields.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { ManifestFuzzer } from '../../../support/objects/manifest-fuzzer.js';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { check, validate } from '../check.js';
+} from '../../../../checkers/repository/kustomize/fields.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { ManifestFuzzer } from '../../../support/objects/manifest-fuzzer.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { check, validate } from '../check.ts';
 
 putProgramsOnPath();
 

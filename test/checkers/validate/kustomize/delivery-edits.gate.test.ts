@@ -1,7 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
-import { useFiles } from '../../../support/use-files.js';
-import { putProgramsOnPath } from '../../try/programs-on-path.js';
-import { check } from '../check.js';
+import { useFiles } from '../../../support/use-files.ts';
+import { putProgramsOnPath } from '../../try/programs-on-path.ts';
+import { check } from '../check.ts';
 
 putProgramsOnPath();
 

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { DownloadPendingError } from '../../../../checkers/validate/download-cache.js';
-import { BackgroundDownloads } from '../../../../checkers/validate/workspace/background-downloads.js';
-import { startBackend } from '../../../support/mock-servers/backend-server.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { until } from '../../../support/until.js';
+import { DownloadPendingError } from '../../../../checkers/validate/download-cache.ts';
+import { BackgroundDownloads } from '../../../../checkers/validate/workspace/background-downloads.ts';
+import { startBackend } from '../../../support/mock-servers/backend-server.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { until } from '../../../support/until.ts';
 
 it('BackgroundDownloads keeps a timeout as its answer until a retry succeeds', async () => {
   const [server, clock] = [await startBackend(), new SteppedClock()];

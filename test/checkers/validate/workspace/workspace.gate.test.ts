@@ -1,10 +1,9 @@
 import { chmodSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { Workspace } from '../../../../checkers/validate/workspace/workspace.js';
-import { findProgram } from '../../../support/programs/kubectl.js';
-import { useFiles } from '../../../support/use-files.js';
-import { chart } from '../check.js';
+import { Workspace } from '../../../../checkers/validate/workspace/workspace.ts';
+import { findProgram } from '../../../support/programs/kubectl.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { chart } from '../check.ts';
 
 it('Workspace builds only the delivery of a saved file again, and not its cluster', async () => {
   useFiles({

@@ -1,10 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   bindUrls,
   hostAndPort,
   initialCluster,
   urls,
-} from '../../../../cluster/flags/parser/url-parsers.js';
+} from '../../../../cluster/flags/parser/url-parsers.ts';
 
 describe('URL flags', () => {
   it('are sorted and deduplicated, and keep default ports', () => {

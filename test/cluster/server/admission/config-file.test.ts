@@ -3,11 +3,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
-import { parsePodSecurityConfiguration } from '../../../../apiserver/admission/plugins/pod-security/settings.js';
-import { parseLimitedResources } from '../../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
-import { readPluginConfigurations } from '../../../../cluster/server/admission/config-file.js';
-import { readAdmissionWebhookConfig } from '../../../../cluster/server/admission/webhook-credentials.js';
+import { parsePodSecurityConfiguration } from '../../../../apiserver/admission/plugins/pod-security/settings.ts';
+import { parseLimitedResources } from '../../../../apiserver/admission/plugins/resource-quota/limited-resources.ts';
+import { readPluginConfigurations } from '../../../../cluster/server/admission/config-file.ts';
+import { readAdmissionWebhookConfig } from '../../../../cluster/server/admission/webhook-credentials.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'frontdesk-'));
 afterAll(() => {

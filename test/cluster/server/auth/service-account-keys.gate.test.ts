@@ -3,16 +3,15 @@ import { generateKeyPairSync } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { openServiceAccountTokens } from '../../../../cluster/server/auth/service-account-keys.js';
-import { configFromOptions } from '../../../../cluster/flags/library-options.js';
-import type { Cluster } from '../../../../cluster/index.js';
-import { generatePrivateKey } from '../../../../apiserver/pki/certificates.js';
-import { start } from '../../../support/servers/cluster-in-process.js';
-import { StoreOutage } from '../../../support/stores/interrupted-store.js';
-import { DeferredTimerClock } from '../../../support/clocks/deferred-timer-clock.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import { ServiceAccountTokens } from '../../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import { openServiceAccountTokens } from '../../../../cluster/server/auth/service-account-keys.ts';
+import { configFromOptions } from '../../../../cluster/flags/library-options.ts';
+import type { Cluster } from '../../../../cluster/index.ts';
+import { generatePrivateKey } from '../../../../apiserver/pki/certificates.ts';
+import { start } from '../../../support/servers/cluster-in-process.ts';
+import { StoreOutage } from '../../../support/stores/interrupted-store.ts';
+import { DeferredTimerClock } from '../../../support/clocks/deferred-timer-clock.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
 
 let tempDir = '';
 beforeAll(async () => {

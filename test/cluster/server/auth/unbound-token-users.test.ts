@@ -2,8 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { TestServer } from '../../../support/servers/running-server.js';
+import { TestServer } from '../../../support/servers/running-server.ts';
 
 it('suggests a binding to the edit role, not to cluster-admin', async () => {
   const tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-'));

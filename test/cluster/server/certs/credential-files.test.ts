@@ -1,10 +1,9 @@
 import { createPrivateKey } from 'node:crypto';
-import { expect, it } from '@jest/globals';
-import { createCa } from '../../../../apiserver/pki/certificates.js';
+import { createCa } from '../../../../apiserver/pki/certificates.ts';
 import {
   checkCertificate,
   parseKeyPair,
-} from '../../../../cluster/server/certs/credential-files.js';
+} from '../../../../cluster/server/certs/credential-files.ts';
 
 const validity = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 const { certificate, key } = createCa('ca', validity);

@@ -1,26 +1,25 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { Agent } from 'node:https';
-import { expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../../apiserver/pki/certificates.js';
-import { caCommonName, validity } from '../../../../apiserver/pki/pki.js';
-import { generateRecoveryKey, unsealKeys } from '../../../../apiserver/pki/recovery-key.js';
-import { openBbolt } from '../../../../store/backup/bbolt-reader.js';
-import { openBytes } from '../../../../store/backup/byte-source.js';
-import { readSealedKeys } from '../../../../store/backup/sealed-keys.js';
-import { TokenCredentials } from '../../../../cli/client/token-credentials.js';
-import { parseJoinToken } from '../../../../cluster/server/certs/join-token.js';
-import { systemTimeMs } from '../../../../runtime/time/clock.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { itNeeding } from '../../../support/needing.js';
-import { freePorts } from '../../../support/network/free-ports.js';
-import { TestServer } from '../../../support/servers/running-server.js';
-import { until } from '../../../support/until.js';
-import { useFiles } from '../../../support/use-files.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import { caCommonName, validity } from '../../../../apiserver/pki/pki.ts';
+import { generateRecoveryKey, unsealKeys } from '../../../../apiserver/pki/recovery-key.ts';
+import { openBbolt } from '../../../../store/backup/bbolt-reader.ts';
+import { openBytes } from '../../../../store/backup/byte-source.ts';
+import { readSealedKeys } from '../../../../store/backup/sealed-keys.ts';
+import { TokenCredentials } from '../../../../cli/client/token-credentials.ts';
+import { parseJoinToken } from '../../../../cluster/server/certs/join-token.ts';
+import { systemTimeMs } from '../../../../runtime/time/clock.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { itNeeding } from '../../../support/needing.ts';
+import { freePorts } from '../../../support/network/free-ports.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
+import { until } from '../../../support/until.ts';
+import { useFiles } from '../../../support/use-files.ts';
 
 const path = '/store/v1/ca';
 const recoveryKey = generateRecoveryKey();

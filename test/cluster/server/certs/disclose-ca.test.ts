@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { parseFlags } from '../../../../cluster/flags/config.js';
-import { discloseCa, identifyJoiner } from '../../../../cluster/server/certs/disclose-ca.js';
-import { createJoinToken } from '../../../../cluster/server/certs/join-token.js';
-import { systemTimeMs } from '../../../../runtime/time/clock.js';
-import { createClusterCa } from '../../../support/certificates/cluster-ca.js';
+import { parseFlags } from '../../../../cluster/flags/config.ts';
+import { discloseCa, identifyJoiner } from '../../../../cluster/server/certs/disclose-ca.ts';
+import { createJoinToken } from '../../../../cluster/server/certs/join-token.ts';
+import { systemTimeMs } from '../../../../runtime/time/clock.ts';
+import { createClusterCa } from '../../../support/certificates/cluster-ca.ts';
 
 const ca = createClusterCa();
 const pki = { authority: ca.certificate, authorityKey: ca.key };

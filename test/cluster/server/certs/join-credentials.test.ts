@@ -1,13 +1,12 @@
 import fs from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.js';
-import { formatKubeconfig } from '../../../../apiserver/pki/kubeconfig.js';
-import { caCommonName, saveReceivedCa, validity } from '../../../../apiserver/pki/pki.js';
-import { certificateExpirationMetric } from '../../../../cluster/server/certs/expiration-metric.js';
-import { createExpiryCheck, receiveCa } from '../../../../cluster/server/certs/join-credentials.js';
-import { dayMs } from '../../../../runtime/time/time-units.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { useFiles } from '../../../support/use-files.js';
+import { createCa, createClientCertificate } from '../../../../apiserver/pki/certificates.ts';
+import { formatKubeconfig } from '../../../../apiserver/pki/kubeconfig.ts';
+import { caCommonName, saveReceivedCa, validity } from '../../../../apiserver/pki/pki.ts';
+import { certificateExpirationMetric } from '../../../../cluster/server/certs/expiration-metric.ts';
+import { createExpiryCheck, receiveCa } from '../../../../cluster/server/certs/join-credentials.ts';
+import { dayMs } from '../../../../runtime/time/time-units.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { useFiles } from '../../../support/use-files.ts';
 
 const startMs = Date.UTC(2026, 0, 1);
 const ca = createCa(caCommonName, validity(startMs, 3650));

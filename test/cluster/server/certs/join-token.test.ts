@@ -1,14 +1,13 @@
-import { expect, it } from '@jest/globals';
-import { createCa } from '../../../../apiserver/pki/certificates.js';
-import { caCommonName, validity } from '../../../../apiserver/pki/pki.js';
+import { createCa } from '../../../../apiserver/pki/certificates.ts';
+import { caCommonName, validity } from '../../../../apiserver/pki/pki.ts';
 import {
   createJoinToken,
   hashCa,
   isValidJoinToken,
   parseJoinToken,
-} from '../../../../cluster/server/certs/join-token.js';
-import { dayMs } from '../../../../runtime/time/time-units.js';
-import { createClusterCa } from '../../../support/certificates/cluster-ca.js';
+} from '../../../../cluster/server/certs/join-token.ts';
+import { dayMs } from '../../../../runtime/time/time-units.ts';
+import { createClusterCa } from '../../../support/certificates/cluster-ca.ts';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const ca = createClusterCa();

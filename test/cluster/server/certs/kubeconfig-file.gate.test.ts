@@ -5,14 +5,13 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { request } from 'node:https';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { parseKubeconfig, readKubeconfig } from '../../../../apiserver/kubeconfig/kubeconfig.js';
-import { writePrivate } from '../../../../apiserver/pki/pki.js';
-import { parseFlags } from '../../../../cluster/flags/config.js';
-import { startServer, type RunningServer } from '../../../../cluster/server/server.js';
-import { freePorts } from '../../../support/network/free-ports.js';
-import { startCluster } from '../../../../cluster/index.js';
-import { saveKubeconfig } from '../../../../cluster/server/certs/kubeconfig-file.js';
+import { parseKubeconfig, readKubeconfig } from '../../../../apiserver/kubeconfig/kubeconfig.ts';
+import { writePrivate } from '../../../../apiserver/pki/pki.ts';
+import { parseFlags } from '../../../../cluster/flags/config.ts';
+import { startServer, type RunningServer } from '../../../../cluster/server/server.ts';
+import { freePorts } from '../../../support/network/free-ports.ts';
+import { startCluster } from '../../../../cluster/index.ts';
+import { saveKubeconfig } from '../../../../cluster/server/certs/kubeconfig-file.ts';
 
 let tempDir: string;
 const running: RunningServer[] = [];

@@ -1,9 +1,8 @@
 import fs from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { parseFlags } from '../../../../cluster/flags/config.js';
-import { startServer } from '../../../../cluster/server/server.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { useFiles } from '../../../support/use-files.js';
+import { parseFlags } from '../../../../cluster/flags/config.ts';
+import { startServer } from '../../../../cluster/server/server.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { useFiles } from '../../../support/use-files.ts';
 
 async function start(...flags) {
   const server = await startServer(parseFlags(['--secure-port=0', ...flags]));

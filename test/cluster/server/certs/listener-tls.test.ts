@@ -1,18 +1,17 @@
 import { connect } from 'node:tls';
-import { expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createPeerCertificate,
-} from '../../../../apiserver/pki/certificates.js';
-import { validity } from '../../../../apiserver/pki/pki.js';
-import { parseFlags } from '../../../../cluster/flags/config.js';
-import { readListenerTls, tlsMaterial } from '../../../../cluster/server/certs/listener-tls.js';
-import { listenTo } from '../../../../runtime/net/listen.js';
-import { systemTimeMs } from '../../../../runtime/time/clock.js';
-import { createClusterCa, issueNonMembers } from '../../../support/certificates/cluster-ca.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { useFiles } from '../../../support/use-files.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import { validity } from '../../../../apiserver/pki/pki.ts';
+import { parseFlags } from '../../../../cluster/flags/config.ts';
+import { readListenerTls, tlsMaterial } from '../../../../cluster/server/certs/listener-tls.ts';
+import { listenTo } from '../../../../runtime/net/listen.ts';
+import { systemTimeMs } from '../../../../runtime/time/clock.ts';
+import { createClusterCa, issueNonMembers } from '../../../support/certificates/cluster-ca.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { useFiles } from '../../../support/use-files.ts';
 
 const period = validity(systemTimeMs(), 365);
 const clusterCa = createClusterCa();

@@ -1,17 +1,16 @@
 import fs from 'node:fs';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
-import { expect, it } from '@jest/globals';
-import { issueMemberCertificate } from '../../../../apiserver/pki/member-certificate.js';
-import { FirstCa, loadMemberTls } from '../../../../cluster/server/certs/member-tls.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { idleHandlers } from '../../../../store/consensus/idle-handlers.js';
-import { openPeers } from '../../../../store/index.js';
-import { createClusterCa, issueNonMembers } from '../../../support/certificates/cluster-ca.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { freePorts } from '../../../support/network/free-ports.js';
-import { until } from '../../../support/until.js';
-import { useFiles } from '../../../support/use-files.js';
+import { issueMemberCertificate } from '../../../../apiserver/pki/member-certificate.ts';
+import { FirstCa, loadMemberTls } from '../../../../cluster/server/certs/member-tls.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { idleHandlers } from '../../../../store/consensus/idle-handlers.ts';
+import { openPeers } from '../../../../store/index.ts';
+import { createClusterCa, issueNonMembers } from '../../../support/certificates/cluster-ca.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { freePorts } from '../../../support/network/free-ports.ts';
+import { until } from '../../../support/until.ts';
+import { useFiles } from '../../../support/use-files.ts';
 
 const ca = createClusterCa();
 const nonMembers = issueNonMembers(ca);

@@ -12,11 +12,10 @@ import {
   TBSCertList,
   Time,
 } from '@peculiar/asn1-x509';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { createCa, createServerCertificate } from '../../../../apiserver/pki/certificates.js';
-import { cipherSuites } from '../../../../cluster/flags/cipher-suites.js';
-import type { TlsLimits } from '../../../../cluster/flags/member-config.js';
-import { readTlsRules } from '../../../../cluster/server/certs/peer-verification.js';
+import { createCa, createServerCertificate } from '../../../../apiserver/pki/certificates.ts';
+import { cipherSuites } from '../../../../cluster/flags/cipher-suites.ts';
+import type { TlsLimits } from '../../../../cluster/flags/member-config.ts';
+import { readTlsRules } from '../../../../cluster/server/certs/peer-verification.ts';
 
 const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
 const ca = createCa('ca', valid);

@@ -1,9 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { checkReplaceable } from '../../../../cluster/server/certs/replaceable-kubeconfig.js';
-import { onTestFinished } from '../../../support/cleanup.js';
+import { checkReplaceable } from '../../../../cluster/server/certs/replaceable-kubeconfig.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
 
 it("checkReplaceable accepts a torn file only in a directory that has a server's keys", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'frontdesk-kubeconfig-'));

@@ -7,21 +7,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { checkCertificate } from '../../../../cluster/server/certs/credential-files.js';
-import { RenewablePki } from '../../../../cluster/server/certs/rotation.js';
+import { checkCertificate } from '../../../../cluster/server/certs/credential-files.ts';
+import { RenewablePki } from '../../../../cluster/server/certs/rotation.ts';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
   generatePrivateKey,
   type KeyPair,
-} from '../../../../apiserver/pki/certificates.js';
-import { validity } from '../../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../../runtime/time/clock.js';
-import { DeferredTimerClock } from '../../../support/clocks/deferred-timer-clock.js';
-import { TestServer } from '../../../support/servers/running-server.js';
-import { until as poll } from '../../../support/until.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import { validity } from '../../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../../runtime/time/clock.ts';
+import { DeferredTimerClock } from '../../../support/clocks/deferred-timer-clock.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
+import { until as poll } from '../../../support/until.ts';
 
 const dayMs = 24 * 3600 * 1000;
 const valid = validity(systemTimeMs(), 100);

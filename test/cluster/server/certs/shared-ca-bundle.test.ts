@@ -3,16 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   type KeyPair,
-} from '../../../../apiserver/pki/certificates.js';
-import { publishAndWatch } from '../../../../cluster/server/certs/shared-ca-bundle.js';
-import type { RangeResult } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import { publishAndWatch } from '../../../../cluster/server/certs/shared-ca-bundle.ts';
+import type { RangeResult } from '../../../../store/index.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const dayMs = 24 * 3600 * 1000;

@@ -1,13 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, globSync, openSync, readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { configMap } from '../../../support/objects/objects.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
-import { ServerProcess } from '../../../support/servers/server-process.js';
-import { until } from '../../../support/until.js';
-import { useFiles } from '../../../support/use-files.js';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { configMap } from '../../../support/objects/objects.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
+import { ServerProcess } from '../../../support/servers/server-process.ts';
+import { until } from '../../../support/until.ts';
+import { useFiles } from '../../../support/use-files.ts';
 
 const itOnPosix = process.platform === 'win32' ? it.skip : it;
 

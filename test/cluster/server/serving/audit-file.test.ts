@@ -1,9 +1,8 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { openAuditLog } from '../../../../cluster/server/serving/audit-file.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
+import { openAuditLog } from '../../../../cluster/server/serving/audit-file.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
 
 let directory;
 beforeEach(async () => {

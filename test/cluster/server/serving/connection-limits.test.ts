@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
 import {
   chooseConnectionLimits,
   maxConnectionsFor,
-} from '../../../../cluster/server/serving/connection-limits.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+} from '../../../../cluster/server/serving/connection-limits.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const choose = (maxConnections, memory) =>
   chooseConnectionLimits({ maxConnections }, { memory, log: () => undefined });

@@ -1,12 +1,11 @@
 // Tests the etcd API that is served alongside the Kubernetes API.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../../../cluster/index.js';
-import { describeWithEtcd } from '../../../support/programs/describe-with-etcd.js';
-import { etcdctl } from '../../../support/programs/etcd-process.js';
-import { freePorts } from '../../../support/network/free-ports.js';
-import { TestServer } from '../../../support/servers/running-server.js';
+import { startCluster } from '../../../../cluster/index.ts';
+import { describeWithEtcd } from '../../../support/programs/describe-with-etcd.ts';
+import { etcdctl } from '../../../support/programs/etcd-process.ts';
+import { freePorts } from '../../../support/network/free-ports.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
 
 /** Extracts the TLS files for etcdctl from a kubeconfig. */
 async function filesOf(

@@ -1,7 +1,6 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
-import { createFlowControl } from '../../../../cluster/server/serving/flow-control.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.ts';
+import { createFlowControl } from '../../../../cluster/server/serving/flow-control.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
 
 const config = {
   inFlight: { maxReadOnlyInFlight: 400, maxMutatingInFlight: 200 },

@@ -1,15 +1,14 @@
-import { expect, it, jest } from '@jest/globals';
 import {
   healthChecks,
   ServerState,
   withFailureLog,
-} from '../../../../cluster/server/serving/health-checks.js';
-import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.js';
-import { WatchCacheManager } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
-import { KeyLayout } from '../../../../apiserver/storage/keys.js';
-import { put } from '../../../contracts/operations.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../cluster/server/serving/health-checks.ts';
+import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.ts';
+import { WatchCacheManager } from '../../../../apiserver/storage/cache/watch-cache-manager.ts';
+import { KeyLayout } from '../../../../apiserver/storage/keys.ts';
+import { put } from '../../../contracts/operations.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 it('/healthz waits up to 500 ms for a starting server to become ready', async () => {
   const clock = new SteppedClock(0);

@@ -3,10 +3,9 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { RotatingLogFile } from '../../../../cluster/server/serving/rotating-log-file.js';
-import type { AuditRotation } from '../../../../cluster/flags/audit-flags.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
+import { RotatingLogFile } from '../../../../cluster/server/serving/rotating-log-file.ts';
+import type { AuditRotation } from '../../../../cluster/flags/audit-flags.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
 
 const dayMs = 24 * 3600 * 1000;
 const all: AuditRotation = { maxBytes: 10, maxBackups: 0, maxAgeDays: 0, isCompressed: false };

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { startCluster } from '../../../../cluster/index.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { ApiClient } from '../../../support/clients/api-client.js';
+import { startCluster } from '../../../../cluster/index.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { ApiClient } from '../../../support/clients/api-client.ts';
 
 it('a version that --runtime-config enables in vain gets an error other than NotFound', async () => {
   const runtimeConfig = ['resource.k8s.io/v1beta2=true', 'resource.k8s.io/v1beta1=false'];

@@ -3,10 +3,9 @@ import { once } from 'node:events';
 import { readFile, rm } from 'node:fs/promises';
 import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster } from '../../../../cluster/index.js';
-import { systemClock, type Clock } from '../../../../runtime/time/clock.js';
-import { makeEtcdTls, type EtcdTlsFixture } from '../../../support/certificates/etcd-tls.js';
+import { startCluster } from '../../../../cluster/index.ts';
+import { systemClock, type Clock } from '../../../../runtime/time/clock.ts';
+import { makeEtcdTls, type EtcdTlsFixture } from '../../../support/certificates/etcd-tls.ts';
 
 let tls: EtcdTlsFixture;
 beforeAll(async () => {

@@ -1,4 +1,4 @@
-import type { MemberInfo } from '../../../../store/index.js';
+import type { MemberInfo } from '../../../../store/index.ts';
 
 /** A fake cluster whose leadership the test controls. */
 export class FakeElections {

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { HeapGuardStore } from '../../../../cluster/server/storage-backend/heap-guard-store.js';
-import { deleteOp, put, putOp, write } from '../../../contracts/operations.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+import { HeapGuardStore } from '../../../../cluster/server/storage-backend/heap-guard-store.ts';
+import { deleteOp, put, putOp, write } from '../../../contracts/operations.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 it.each([
   ['full', { create: 'no-space', update: 'ok', delete: 'ok' }],

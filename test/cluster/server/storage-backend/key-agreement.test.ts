@@ -1,11 +1,10 @@
 // Each key is a letter, and `-` is the identity provider. The first key of a server writes.
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { KeyAgreement } from '../../../../cluster/server/storage-backend/key-agreement.js';
-import { StoreError } from '../../../../store/index.js';
-import { ModelStore } from '../../../contracts/model-store.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { until } from '../../../support/until.js';
+import { KeyAgreement } from '../../../../cluster/server/storage-backend/key-agreement.ts';
+import { StoreError } from '../../../../store/index.ts';
+import { ModelStore } from '../../../contracts/model-store.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { until } from '../../../support/until.ts';
 
 const secrets = { group: '', plural: 'secrets' };
 const summaryOf = (keys) => [

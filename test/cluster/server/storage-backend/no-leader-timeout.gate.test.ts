@@ -1,14 +1,13 @@
-import { describe, expect, it } from '@jest/globals';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.js';
-import { toApiError } from '../../../../apiserver/storage/store-errors.js';
-import type { MemberInfo } from '../../../../store/index.js';
-import { ReadRetryStore } from '../../../../cluster/server/storage-backend/read-retry-store.js';
-import { bytes, put, TestNodes, valueOf } from '../../../store/member/test-nodes.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { until } from '../../../support/until.js';
-import { FakeElections } from './fake-elections.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
+import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.ts';
+import { toApiError } from '../../../../apiserver/storage/store-errors.ts';
+import type { MemberInfo } from '../../../../store/index.ts';
+import { ReadRetryStore } from '../../../../cluster/server/storage-backend/read-retry-store.ts';
+import { bytes, put, TestNodes, valueOf } from '../../../store/member/test-nodes.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { until } from '../../../support/until.ts';
+import { FakeElections } from './fake-elections.ts';
 
 const b: MemberInfo = {
   id: 2n,

@@ -1,18 +1,17 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
   type KeyPair,
-} from '../../../../apiserver/pki/certificates.js';
-import type { PeerConfig, TlsFiles } from '../../../../cluster/flags/member-config.js';
-import { openTransport } from '../../../../cluster/server/storage-backend/peer-transport.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import type { Transport } from '../../../../store/index.js';
-import { freePorts } from '../../../support/network/free-ports.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import type { PeerConfig, TlsFiles } from '../../../../cluster/flags/member-config.ts';
+import { openTransport } from '../../../../cluster/server/storage-backend/peer-transport.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import type { Transport } from '../../../../store/index.ts';
+import { freePorts } from '../../../support/network/free-ports.ts';
 
 const handlers: Parameters<Transport['start']>[1] = {
   messages: () => undefined,

@@ -1,18 +1,17 @@
-import { describe, expect, it } from '@jest/globals';
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.ts';
 import {
   ReadRetryStore,
   retryUntilStoreAvailable,
-} from '../../../../cluster/server/storage-backend/read-retry-store.js';
+} from '../../../../cluster/server/storage-backend/read-retry-store.ts';
 import {
   StoreError,
   type KeyValueStore,
   type RangeQuery,
   type StoreErrorCode,
   type Txn,
-} from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../../../../store/index.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 const key = Uint8Array.of(1);
 const put: Txn = { compare: [], success: [{ type: 'put', key, value: key }], failure: [] };

@@ -1,13 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { parseFlags } from '../../../../cluster/flags/config.js';
-import { openEncryption } from '../../../../cluster/server/storage-backend/encryption.js';
-import { MemberSharedSettings } from '../../../../cluster/server/storage-backend/shared-settings.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { until } from '../../../support/until.js';
+import { parseFlags } from '../../../../cluster/flags/config.ts';
+import { openEncryption } from '../../../../cluster/server/storage-backend/encryption.ts';
+import { MemberSharedSettings } from '../../../../cluster/server/storage-backend/shared-settings.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { until } from '../../../support/until.ts';
 
 const configOf = (...argv) =>
   parseFlags(['--name=b', '--listen-peer-urls=http://127.0.0.1:2380', ...argv]);

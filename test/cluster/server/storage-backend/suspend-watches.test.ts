@@ -1,15 +1,14 @@
-import { describe, expect, it } from '@jest/globals';
-import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.js';
+import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.ts';
 import {
   findEtcdOutage,
   findMemberOutage,
   suspendWatchesInOutages,
-} from '../../../../cluster/server/storage-backend/suspend-watches.js';
-import { sleep } from '../../../../runtime/time/clock.js';
-import { StoreError } from '../../../../store/index.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { RestFixture } from '../../../support/servers/rest-fixture.js';
-import { FakeElections } from './fake-elections.js';
+} from '../../../../cluster/server/storage-backend/suspend-watches.ts';
+import { sleep } from '../../../../runtime/time/clock.ts';
+import { StoreError } from '../../../../store/index.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { RestFixture } from '../../../support/servers/rest-fixture.ts';
+import { FakeElections } from './fake-elections.ts';
 
 const configMaps = { resource: 'configmaps', namespace: 'default' };
 

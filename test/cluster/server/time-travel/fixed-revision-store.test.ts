@@ -1,7 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { FixedRevisionStore } from '../../../../cluster/server/time-travel/fixed-revision-store.js';
-import type { KeyValueStore, WatchBatch } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+import { FixedRevisionStore } from '../../../../cluster/server/time-travel/fixed-revision-store.ts';
+import type { KeyValueStore, WatchBatch } from '../../../../store/index.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const key = bytes('/a');

@@ -1,17 +1,16 @@
 // Tests the limits on how many historical revisions are open at a time.
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { HistoricalApiCache } from '../../../../cluster/server/time-travel/historical-api-cache.js';
+import { HistoricalApiCache } from '../../../../cluster/server/time-travel/historical-api-cache.ts';
 import {
   RequestContext,
   type Handler,
   type Reply,
-} from '../../../../apiserver/http/request-context.js';
-import type { KeyValueStore } from '../../../../store/index.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
+} from '../../../../apiserver/http/request-context.ts';
+import type { KeyValueStore } from '../../../../store/index.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
 
 const reply: Reply = { type: 'bytes', code: 200, contentType: '', body: new Uint8Array() };
 

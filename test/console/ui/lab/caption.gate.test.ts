@@ -1,12 +1,11 @@
 // RUNS sets the number of random runs.
-import { expect, it } from '@jest/globals';
-import type { LabState } from '../../../../console/lab/lab-state.js';
-import type { Lab } from '../../../../console/lab/lab.js';
-import { lastActionOf, replay, type Position } from '../../../../console/lab/position.js';
-import { experimentNames } from '../../../../console/lessons/experiment-titles.js';
-import { captionOf } from '../../../../console/ui/lab/caption.js';
-import { labAt, playAtRandom, positionAt } from '../../lab/positions.js';
-import { checkCaption } from './check-caption.js';
+import type { LabState } from '../../../../console/lab/lab-state.ts';
+import type { Lab } from '../../../../console/lab/lab.ts';
+import { lastActionOf, replay, type Position } from '../../../../console/lab/position.ts';
+import { experimentNames } from '../../../../console/lessons/experiment-titles.ts';
+import { captionOf } from '../../../../console/ui/lab/caption.ts';
+import { labAt, playAtRandom, positionAt } from '../../lab/positions.ts';
+import { checkCaption } from './check-caption.ts';
 
 function checkedCaptionAt(position: Position): string {
   const { from, commands } = lastActionOf(position);

@@ -1,6 +1,6 @@
 // Reads a caption of the lab as a student would, and checks each of its claims against the states.
 import assert from 'node:assert/strict';
-import type { LabMember, LabState } from '../../../../console/lab/lab-state.js';
+import type { LabMember, LabState } from '../../../../console/lab/lab-state.ts';
 
 /** One clause: its members and numbers in the order of the text, and the states around its action. */
 interface Claim {

@@ -1,9 +1,8 @@
-import { expect, it } from '@jest/globals';
-import { formatLink } from '../../../../console/lab/link.js';
-import { maxCommands, type Position } from '../../../../console/lab/position.js';
-import { experimentNames } from '../../../../console/lessons/experiment-titles.js';
-import { LabControls } from '../../../../console/ui/lab/lab-controls.js';
-import { positionAt } from '../../lab/positions.js';
+import { formatLink } from '../../../../console/lab/link.ts';
+import { maxCommands, type Position } from '../../../../console/lab/position.ts';
+import { experimentNames } from '../../../../console/lessons/experiment-titles.ts';
+import { LabControls } from '../../../../console/ui/lab/lab-controls.ts';
+import { positionAt } from '../../lab/positions.ts';
 
 it('Undo leads from a link back to the start, and Redo returns', () => {
   const controls = new LabControls();

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { canArrive, labelOf } from '../../../../console/ui/lab/message-dot.js';
-import { labAt } from '../../lab/positions.js';
+import { canArrive, labelOf } from '../../../../console/ui/lab/message-dot.ts';
+import { labAt } from '../../lab/positions.ts';
 
 it('labelOf tells the pre-vote round of an election from the vote', () => {
   const labels = [0, 1, 2, 3].map((rounds) =>

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { describeContent, narrate } from '../../../../console/ui/lab/narration.js';
-import { labAt } from '../../lab/positions.js';
+import { describeContent, narrate } from '../../../../console/ui/lab/narration.ts';
+import { labAt } from '../../lab/positions.ts';
 
 it('describeContent names the entry of an append, and the condition for storing it', () => {
   expect(labAt('figure-8', 5).listMessages().map(describeContent)).toEqual([

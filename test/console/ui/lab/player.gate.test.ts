@@ -1,12 +1,11 @@
-import { expect, it } from '@jest/globals';
-import { formatLink } from '../../../../console/lab/link.js';
-import { maxCommands, replay, type Position } from '../../../../console/lab/position.js';
-import { listRemainingCommands } from '../../../../console/lab/script.js';
-import { experimentNames } from '../../../../console/lessons/experiment-titles.js';
-import { LabControls } from '../../../../console/ui/lab/lab-controls.js';
-import { Player } from '../../../../console/ui/lab/player.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { labAt, positionAt } from '../../lab/positions.js';
+import { formatLink } from '../../../../console/lab/link.ts';
+import { maxCommands, replay, type Position } from '../../../../console/lab/position.ts';
+import { listRemainingCommands } from '../../../../console/lab/script.ts';
+import { experimentNames } from '../../../../console/lessons/experiment-titles.ts';
+import { LabControls } from '../../../../console/ui/lab/lab-controls.ts';
+import { Player } from '../../../../console/ui/lab/player.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { labAt, positionAt } from '../../lab/positions.ts';
 
 function startPlaying(position: Position) {
   const clock = new SteppedClock();

@@ -1,16 +1,16 @@
 // A simulated cluster of real replicas whose reports reach a real scheduler, late and from skewed
 // clocks. Independently of those reports, it keeps what each Raft core sent and received.
-import type { ConsoleEvent, MemberState } from '../../../../console/events.js';
-import { Recorder } from '../../../../console/recorder.js';
-import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import type { Message } from '../../../../store/consensus/raft/message.js';
-import type { Transport } from '../../../../store/consensus/transport.js';
-import { FaultInjector, Trace } from '../../../../store/index.js';
-import { faultInjectingTransport } from '../../../../store/member/fault-injecting-transport.js';
-import { Cluster } from '../../../store-simulation/cluster.js';
-import type { Process } from '../../../store-simulation/process.js';
-import { World } from '../../../store-simulation/world.js';
+import type { ConsoleEvent, MemberState } from '../../../../console/events.ts';
+import { Recorder } from '../../../../console/recorder.ts';
+import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import type { Message } from '../../../../store/consensus/raft/message.ts';
+import type { Transport } from '../../../../store/consensus/transport.ts';
+import { FaultInjector, Trace } from '../../../../store/index.ts';
+import { faultInjectingTransport } from '../../../../store/member/fault-injecting-transport.ts';
+import { Cluster } from '../../../store-simulation/cluster.ts';
+import type { Process } from '../../../store-simulation/process.ts';
+import { World } from '../../../store-simulation/world.ts';
 
 const epochMs = 1_790_000_000_000;
 export const nameOf = (id: bigint): string => `member-${id}`;

@@ -1,12 +1,11 @@
 // Tests playback speed, stepping and permalinks.
-import { describe, expect, test } from '@jest/globals';
-import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
-import { buildPermalink, resolvePermalink } from '../../../../console/ui/state/permalink.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { positionAt, playbackTimeOfColumn } from '../../../../console/ui/playback/animation.js';
-import { computeFrame } from '../../../../console/ui/view-model/frame.js';
-import { advancePlayback, stepBack, stepForward } from '../../../../console/ui/playback/player.js';
-import { buildFullScenario } from '../event-script.js';
+import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.ts';
+import { buildPermalink, resolvePermalink } from '../../../../console/ui/state/permalink.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { positionAt, playbackTimeOfColumn } from '../../../../console/ui/playback/animation.ts';
+import { computeFrame } from '../../../../console/ui/view-model/frame.ts';
+import { advancePlayback, stepBack, stepForward } from '../../../../console/ui/playback/player.ts';
+import { buildFullScenario } from '../event-script.ts';
 
 const scheduler = new PlaybackScheduler(new EventStore());
 const { events } = buildFullScenario();

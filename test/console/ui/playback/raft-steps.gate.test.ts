@@ -1,17 +1,16 @@
 // Runs real replicas through elections, partitions, conflicts and restarts, and compares the Raft
 // view's steps with the messages that the members really exchanged.
-import { expect, it } from '@jest/globals';
 import {
   explain,
   labelsOf,
   messageCaption,
-} from '../../../../console/ui/captions/raft-messages.js';
-import { isRefusal, type Flight } from '../../../../console/ui/playback/raft-steps.js';
-import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { membersAt } from '../../../../console/ui/view-model/members.js';
-import { rowsAt } from '../../../../console/ui/view-model/raft-rows.js';
-import { nameOf, ObservedCluster } from './observed-cluster.js';
+} from '../../../../console/ui/captions/raft-messages.ts';
+import { isRefusal, type Flight } from '../../../../console/ui/playback/raft-steps.ts';
+import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { membersAt } from '../../../../console/ui/view-model/members.ts';
+import { rowsAt } from '../../../../console/ui/view-model/raft-rows.ts';
+import { nameOf, ObservedCluster } from './observed-cluster.ts';
 
 const comparedFields = {
   append: ['prevIndex', 'prevTerm', 'commit'],

@@ -1,13 +1,12 @@
 // Sends requests to a real server, and checks where playback draws them turning back.
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import type { ConsoleEvent } from '../../../../console/events.js';
-import { rejectionCaption } from '../../../../console/ui/captions/rejections.js';
-import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { StoreError } from '../../../../store/index.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { configmaps, TestServer } from '../../../support/servers/running-server.js';
-import { until } from '../../../support/until.js';
+import type { ConsoleEvent } from '../../../../console/events.ts';
+import { rejectionCaption } from '../../../../console/ui/captions/rejections.ts';
+import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { StoreError } from '../../../../store/index.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { configmaps, TestServer } from '../../../support/servers/running-server.ts';
+import { until } from '../../../support/until.ts';
 
 let running: TestServer;
 beforeAll(async () => {

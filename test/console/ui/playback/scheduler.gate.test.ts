@@ -1,13 +1,12 @@
 // Tests the timing and captions that the scheduler produces for the scripted scenario.
-import { describe, expect, test } from '@jest/globals';
-import { PlaybackScheduler, lookAheadMs } from '../../../../console/ui/playback/scheduler.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { computeFrame, type Frame } from '../../../../console/ui/view-model/frame.js';
-import { selectCaption } from '../../../../console/ui/captions/select-caption.js';
-import { EventScript, web, buildFullScenario, type Write } from '../event-script.js';
-import { chapters } from '../../../../console/ui/playback/chapters.js';
-import { membersAt } from '../../../../console/ui/view-model/members.js';
-import { rowsAt } from '../../../../console/ui/view-model/raft-rows.js';
+import { PlaybackScheduler, lookAheadMs } from '../../../../console/ui/playback/scheduler.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { computeFrame, type Frame } from '../../../../console/ui/view-model/frame.ts';
+import { selectCaption } from '../../../../console/ui/captions/select-caption.ts';
+import { EventScript, web, buildFullScenario, type Write } from '../event-script.ts';
+import { chapters } from '../../../../console/ui/playback/chapters.ts';
+import { membersAt } from '../../../../console/ui/view-model/members.ts';
+import { rowsAt } from '../../../../console/ui/view-model/raft-rows.ts';
 
 const view = { columns: 9, rows: 4, watchers: 2 };
 

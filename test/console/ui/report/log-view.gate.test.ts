@@ -1,6 +1,5 @@
 // Tests the folding of repeated requests, and the comparison of two runs.
-import { expect, it } from '@jest/globals';
-import { groupRepeats, requestsOnlyIn } from '../../../../console/ui/report/log-view.js';
+import { groupRepeats, requestsOnlyIn } from '../../../../console/ui/report/log-view.ts';
 
 it.each([
   ['aaa', 'a a a'],

@@ -1,7 +1,6 @@
 // Tests that Events and Lease renewals get no column on the timeline.
-import { expect, test } from '@jest/globals';
-import { BackgroundFilter } from '../../../../console/ui/state/background-filter.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
+import { BackgroundFilter } from '../../../../console/ui/state/background-filter.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
 
 /** Returns the first and last revision of each column. Each entry is a list of [key, version]. */
 function columnsOf(...entries) {

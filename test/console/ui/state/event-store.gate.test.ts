@@ -1,14 +1,13 @@
 // Tests the state that the UI derives from events: log entries, revisions, key prefixes, throughput
 // and paused writes.
-import { describe, expect, test } from '@jest/globals';
-import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { listMatchingKeys } from '../../../../console/ui/view-model/key-list.js';
-import { throughputAt } from '../../../../console/ui/view-model/throughput.js';
-import { breakpointAt } from '../../../../console/ui/view-model/request-position.js';
-import { collapseVerboseFields } from '../../../../console/ui/captions/selection.js';
-import { changesIn } from '../../../../console/ui/state/entry-revisions.js';
-import type { ConsoleEvent, KeyChange } from '../../../../console/events.js';
+import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { listMatchingKeys } from '../../../../console/ui/view-model/key-list.ts';
+import { throughputAt } from '../../../../console/ui/view-model/throughput.ts';
+import { breakpointAt } from '../../../../console/ui/view-model/request-position.ts';
+import { collapseVerboseFields } from '../../../../console/ui/captions/selection.ts';
+import { changesIn } from '../../../../console/ui/state/entry-revisions.ts';
+import type { ConsoleEvent, KeyChange } from '../../../../console/events.ts';
 
 const member = 'member-1';
 const put = (key: string): KeyChange => ({

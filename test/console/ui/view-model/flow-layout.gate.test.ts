@@ -1,14 +1,13 @@
 // Tests the position of the selected request in the request flow view, from arrival to response.
-import { describe, expect, test } from '@jest/globals';
-import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
-import { layoutFor } from '../../../../console/ui/view-model/timeline-layout.js';
+import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.ts';
+import { layoutFor } from '../../../../console/ui/view-model/timeline-layout.ts';
 import {
   computeFlowLayout,
   getFlowPosition,
-} from '../../../../console/ui/view-model/flow-layout.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { computeFrame } from '../../../../console/ui/view-model/frame.js';
-import { buildFullScenario } from '../event-script.js';
+} from '../../../../console/ui/view-model/flow-layout.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { computeFrame } from '../../../../console/ui/view-model/frame.ts';
+import { buildFullScenario } from '../event-script.ts';
 
 const scheduler = new PlaybackScheduler(new EventStore());
 const { events } = buildFullScenario();

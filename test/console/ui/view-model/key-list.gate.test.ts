@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { listMatchingKeys } from '../../../../console/ui/view-model/key-list.js';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { listMatchingKeys } from '../../../../console/ui/view-model/key-list.ts';
 
 const pods = Array.from({ length: 50 }, (_, n) => `/registry/pods/shop/p${n}`);
 const map = '/registry/configmaps/pods/a';

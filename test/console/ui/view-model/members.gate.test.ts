@@ -1,11 +1,10 @@
-import { expect, it } from '@jest/globals';
-import { logPanel } from '../../../../console/ui/captions/member-events.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
+import { logPanel } from '../../../../console/ui/captions/member-events.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
 import {
   describeAvailability,
   hasQuorum,
   membersAt,
-} from '../../../../console/ui/view-model/members.js';
+} from '../../../../console/ui/view-model/members.ts';
 
 const listed = (name, fields = {}) => ({
   id: name,

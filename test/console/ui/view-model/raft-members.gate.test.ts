@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { Schedule } from '../../../../console/ui/playback/schedule.js';
-import { EventStore } from '../../../../console/ui/state/event-store.js';
-import { raftMembersAt } from '../../../../console/ui/view-model/raft-members.js';
+import { Schedule } from '../../../../console/ui/playback/schedule.ts';
+import { EventStore } from '../../../../console/ui/state/event-store.ts';
+import { raftMembersAt } from '../../../../console/ui/view-model/raft-members.ts';
 
 it('raftMembersAt calls a promoted replacement a follower before its first report', () => {
   const eventStore = new EventStore();

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { daemonSet, podTemplate } from '../../../support/objects/workloads.js';
-import { create, failPod, patch, remove, withPod } from '../steps.js';
+import { daemonSet, podTemplate } from '../../../support/objects/workloads.ts';
+import { create, failPod, patch, remove, withPod } from '../steps.ts';
 
 const change = (spec) => patch('DaemonSet/agent', { spec });
 const withImage = (image, behavior = 'ready') => ({

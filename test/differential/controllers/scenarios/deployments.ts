@@ -1,5 +1,5 @@
-import { deployment, podQuota, podTemplate } from '../../../support/objects/workloads.js';
-import { create, patch, remove, together, waitFor, withPod } from '../steps.js';
+import { deployment, podQuota, podTemplate } from '../../../support/objects/workloads.ts';
+import { create, patch, remove, together, waitFor, withPod } from '../steps.ts';
 
 const change = (spec, metadata = {}) => patch('Deployment/web', { metadata, spec });
 const scale = (replicas) => change({ replicas });

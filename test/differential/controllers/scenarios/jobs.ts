@@ -1,5 +1,5 @@
-import { job } from '../../../support/objects/workloads.js';
-import { create, patch, remove, together, waitFor, withPod } from '../steps.js';
+import { job } from '../../../support/objects/workloads.ts';
+import { create, patch, remove, together, waitFor, withPod } from '../steps.ts';
 
 const finished = (name) =>
   waitFor(`Job/${name}`, ({ status }) =>

@@ -5,8 +5,8 @@ import {
   disruptionBudget,
   podTemplate,
   service,
-} from '../../../support/objects/workloads.js';
-import { create, patch, refTo, withPod } from '../steps.js';
+} from '../../../support/objects/workloads.ts';
+import { create, patch, refTo, withPod } from '../steps.ts';
 
 const annotations = { 'kubectl.kubernetes.io/restartedAt': '2026-01-01T00:00:00Z' };
 const restart = patch('Deployment/web', { spec: { template: { metadata: { annotations } } } });

@@ -1,9 +1,9 @@
 // The targets are paused Deployments that select Pods without an owner. Scaling then changes no Pod,
 // so the outcome does not depend on when the real controller reads the metrics.
-import { pod } from '../../../support/servers/reconcile.js';
-import { autoscaler, deployment } from '../../../support/objects/workloads.js';
-import { oneOf, randomCases, rarely, several } from '../random-cases.js';
-import { create, remove } from '../steps.js';
+import { pod } from '../../../support/servers/reconcile.ts';
+import { autoscaler, deployment } from '../../../support/objects/workloads.ts';
+import { oneOf, randomCases, rarely, several } from '../random-cases.ts';
+import { create, remove } from '../steps.ts';
 
 const metricOf = ({ name, container, type, goal }) => {
   const averageValue = name === 'cpu' ? `${goal}m` : `${goal}Mi`;

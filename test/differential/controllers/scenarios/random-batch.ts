@@ -1,10 +1,10 @@
 // The real controllers do not follow `advanceTime`, so these cases write past times into statuses.
 // Every time is hours away from a deadline, and no schedule fires during the test.
-import { formatTime } from '../../../../apiserver/apimachinery/time.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { cronJob, job, ownedBy } from '../../../support/objects/workloads.js';
-import { flag, oneOf, randomCases, rarely, several } from '../random-cases.js';
-import { create, patch, refTo, remove, setStatus } from '../steps.js';
+import { formatTime } from '../../../../apiserver/apimachinery/time.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { cronJob, job, ownedBy } from '../../../support/objects/workloads.ts';
+import { flag, oneOf, randomCases, rarely, several } from '../random-cases.ts';
+import { create, patch, refTo, remove, setStatus } from '../steps.ts';
 
 const hourMs = 3_600_000;
 const startMs = Math.floor(systemClock.now() / hourMs) * hourMs;

@@ -1,6 +1,6 @@
-import { claim, volume } from '../../../support/objects/workloads.js';
-import { oneOf, randomCases, rarely, several } from '../random-cases.js';
-import { create, patch, remove } from '../steps.js';
+import { claim, volume } from '../../../support/objects/workloads.ts';
+import { oneOf, randomCases, rarely, several } from '../random-cases.ts';
+import { create, patch, remove } from '../steps.ts';
 
 const namespace = 'binding';
 const [once, many] = ['ReadWriteOnce', 'ReadWriteMany'];

@@ -1,7 +1,7 @@
 // The Nodes of these cases have no kubelet, so a deleted Pod stays until a controller removes it.
-import { pod } from '../../../support/servers/reconcile.js';
-import { flag, oneOf, randomCases, rarely, several } from '../random-cases.js';
-import { create, patch, remove, setStatus, waitFor } from '../steps.js';
+import { pod } from '../../../support/servers/reconcile.ts';
+import { flag, oneOf, randomCases, rarely, several } from '../random-cases.ts';
+import { create, patch, remove, setStatus, waitFor } from '../steps.ts';
 
 const reserved = { key: 'reserved', effect: 'NoSchedule' };
 const outOfService = { key: 'node.kubernetes.io/out-of-service', effect: 'NoSchedule' };

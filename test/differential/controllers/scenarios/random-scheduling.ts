@@ -1,7 +1,7 @@
-import { pod } from '../../../support/servers/reconcile.js';
-import { claim, volume } from '../../../support/objects/workloads.js';
-import { flag, oneOf, randomCases, rarely, several } from '../random-cases.js';
-import { create, remove } from '../steps.js';
+import { pod } from '../../../support/servers/reconcile.ts';
+import { claim, volume } from '../../../support/objects/workloads.ts';
+import { flag, oneOf, randomCases, rarely, several } from '../random-cases.ts';
+import { create, remove } from '../steps.ts';
 
 const hostname = 'kubernetes.io/hostname';
 const zone = 'topology.kubernetes.io/zone';

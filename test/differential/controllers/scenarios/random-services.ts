@@ -1,7 +1,7 @@
-import { pod } from '../../../support/servers/reconcile.js';
-import { service } from '../../../support/objects/workloads.js';
-import { flag, oneOf, randomCases, rarely, several } from '../random-cases.js';
-import { create, patch, remove } from '../steps.js';
+import { pod } from '../../../support/servers/reconcile.ts';
+import { service } from '../../../support/objects/workloads.ts';
+import { flag, oneOf, randomCases, rarely, several } from '../random-cases.ts';
+import { create, patch, remove } from '../steps.ts';
 
 function buildPod({ behavior, containerPort, protocol, isInSidecar, hasHostname }, at, id) {
   const ports = containerPort && [{ name: 'http', containerPort, protocol }];

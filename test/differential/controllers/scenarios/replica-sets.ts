@@ -1,11 +1,11 @@
-import { pod } from '../../../support/servers/reconcile.js';
+import { pod } from '../../../support/servers/reconcile.ts';
 import {
   podQuota,
   podTemplate,
   replicaSet,
   replicationController,
-} from '../../../support/objects/workloads.js';
-import { create, failPod, patch, remove, together, waitFor, withPod } from '../steps.js';
+} from '../../../support/objects/workloads.ts';
+import { create, failPod, patch, remove, together, waitFor, withPod } from '../steps.ts';
 
 const requesting = (cpu) => [{ name: 'app', image: 'nginx:1', resources: { requests: { cpu } } }];
 

@@ -1,6 +1,6 @@
-import { pod } from '../../../support/servers/reconcile.js';
-import { deployment, disruptionBudget, service } from '../../../support/objects/workloads.js';
-import { create, patch, remove } from '../steps.js';
+import { pod } from '../../../support/servers/reconcile.ts';
+import { deployment, disruptionBudget, service } from '../../../support/objects/workloads.ts';
+import { create, patch, remove } from '../steps.ts';
 
 const backend = (name, behavior, containerPort = 8080, spec = {}) =>
   pod(

@@ -1,5 +1,5 @@
-import { claimTemplate, podTemplate, statefulSet } from '../../../support/objects/workloads.js';
-import { create, failPod, patch, remove } from '../steps.js';
+import { claimTemplate, podTemplate, statefulSet } from '../../../support/objects/workloads.ts';
+import { create, failPod, patch, remove } from '../steps.ts';
 
 const change = (spec) => patch('StatefulSet/db', { spec });
 const withImage = (image, behavior = 'ready') => ({

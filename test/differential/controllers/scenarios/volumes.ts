@@ -1,6 +1,6 @@
-import { pod } from '../../../support/servers/reconcile.js';
-import { claim, volume } from '../../../support/objects/workloads.js';
-import { create, together, waitFor } from '../steps.js';
+import { pod } from '../../../support/servers/reconcile.ts';
+import { claim, volume } from '../../../support/objects/workloads.ts';
+import { create, together, waitFor } from '../steps.ts';
 
 const storageClassName = 'static';
 const request = (storage) => ({ storageClassName, resources: { requests: { storage } } });

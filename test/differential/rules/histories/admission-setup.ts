@@ -1,5 +1,5 @@
 // Installs the webhooks, policies and objects that the histories about admission need.
-import { crd, crdVersion, namespace } from '../../../support/objects/objects.js';
+import { crd, crdVersion, namespace } from '../../../support/objects/objects.ts';
 
 /** The user whose requests are compared. Authorization allows them all. */
 export const alice = { name: 'alice', groups: ['system:masters'] };

@@ -1,8 +1,8 @@
 // Sends a request, and reduces the events that it leaves in the audit log to lines.
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { until } from '../../../support/until.js';
-import { describeChanges } from './describe.js';
+import { until } from '../../../support/until.ts';
+import { describeChanges } from './describe.ts';
 
 /** A policy must start with this rule. A marker's event shows that the earlier ones are written. */
 export const markerRule = { level: 'Metadata', nonResourceURLs: ['/livez/ping'] };

@@ -2,7 +2,7 @@
 // which is its namespace and the prefix of its cluster-scoped names. It returns the requests that
 // create its `objects`, its `actions` (a request or a list of them), and the `observed` collections.
 // `sequences` lists the orders of actions that are too important to leave to chance.
-import { certificateRequest } from '../../../support/certificates/certificate-request.js';
+import { certificateRequest } from '../../../support/certificates/certificate-request.ts';
 
 const patch = (path, body) => ({ method: 'PATCH', path, body });
 const remove = (path) => ({ method: 'DELETE', path, body: { gracePeriodSeconds: 0 } });

@@ -1,5 +1,5 @@
 // Reduces responses, objects and AdmissionReviews to lines that are the same in every run.
-import { listChanges } from '../observe.js';
+import { listChanges } from '../observe.ts';
 
 const maskText = (text) =>
   text

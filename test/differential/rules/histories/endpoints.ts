@@ -1,8 +1,8 @@
 // Lists the endpoints in a server's discovery, and builds a valid request for each write verb.
 import assert from 'node:assert/strict';
-import { everyKind } from '../../../support/objects/every-kind.js';
-import { crd } from '../../../support/objects/objects.js';
-import { withChanges } from '../topics.js';
+import { everyKind } from '../../../support/objects/every-kind.ts';
+import { crd } from '../../../support/objects/objects.ts';
+import { withChanges } from '../topics.ts';
 
 const prefixOf = (apiVersion) => (apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`);
 

@@ -2,7 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Random } from '../../../store-simulation/random.js';
+import { Random } from '../../../store-simulation/random.ts';
 
 /** Wraps a function that runs a topic, and passes it a topic whose flags include the files. */
 export const withFlagFiles =

@@ -3,7 +3,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { json } from 'node:stream/consumers';
-import { describeChanges } from './describe.js';
+import { describeChanges } from './describe.ts';
 
 export async function describeIdentity({ api }, { cert, key }, headers) {
   const outgoing = request(new URL('/apis/authentication.k8s.io/v1/selfsubjectreviews', api.url), {

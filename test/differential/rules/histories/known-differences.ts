@@ -6,11 +6,11 @@
 // If a line that `diverges` matches differs, the servers have stored different objects, so the later
 // cases with the same context are skipped. Each entry is also in ../../README.md or
 // docs/reference/compatibility.md.
-import { scriptDifferences } from '../../../apiserver/rest/scripts/known-differences.js';
-import { auditDifferences } from './audit-differences.js';
-import { controllerDifferences } from './controller-differences.js';
-import { raceDifferences } from './race-differences.js';
-import { authenticationDifferences } from './authentication-differences.js';
+import { scriptDifferences } from '../../../apiserver/rest/scripts/known-differences.ts';
+import { auditDifferences } from './audit-differences.ts';
+import { controllerDifferences } from './controller-differences.ts';
+import { raceDifferences } from './race-differences.ts';
+import { authenticationDifferences } from './authentication-differences.ts';
 
 export const knownDifferences = [
   ...scriptDifferences,

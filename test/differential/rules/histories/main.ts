@@ -1,10 +1,10 @@
 // Runs histories on the kube-apiserver in KUBE_BIN_DIR and on frontdesk, and prints the differences.
 // The arguments are a seed, the number of rounds, and optionally a pattern for the titles.
 import assert from 'node:assert/strict';
-import { findDifferences } from './replay.js';
-import { observeRealServer } from './real-server.js';
-import { observeOurServer } from './servers.js';
-import { histories } from './topics.js';
+import { findDifferences } from './replay.ts';
+import { observeRealServer } from './real-server.ts';
+import { observeOurServer } from './servers.ts';
+import { histories } from './topics.ts';
 
 const [seed = '1', rounds, pattern = ''] = process.argv.slice(2);
 const options = { seed: Number(seed), rounds: rounds && Number(rounds) };

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname, join } from 'node:path';
-import { realBinary, withRealServer } from '../../fields/servers.js';
-import { withFlagFiles } from './flag-files.js';
-import { sharedFlags } from './servers.js';
-import { observeHistory } from './session.js';
+import { realBinary, withRealServer } from '../../fields/servers.ts';
+import { withFlagFiles } from './flag-files.ts';
+import { sharedFlags } from './servers.ts';
+import { observeHistory } from './session.ts';
 
 export const observeRealServer = withFlagFiles(observe);
 

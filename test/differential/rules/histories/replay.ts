@@ -1,9 +1,9 @@
 // Compares frontdesk's answers in a history with those of kube-apiserver.
 import assert from 'node:assert/strict';
-import { digestOfCases, readRecordings, unpackAnswers } from '../answers.js';
-import { subtract } from '../known-differences.js';
-import { knownDifferences } from './known-differences.js';
-import { observeOurServer } from './servers.js';
+import { digestOfCases, readRecordings, unpackAnswers } from '../answers.ts';
+import { subtract } from '../known-differences.ts';
+import { knownDifferences } from './known-differences.ts';
+import { observeOurServer } from './servers.ts';
 
 /** Returns the cases that differ in an unknown way, with the lines that only one server has. */
 export function findDifferences({ title }, realAnswers, cases, onSkipped) {

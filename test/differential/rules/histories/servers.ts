@@ -1,9 +1,9 @@
 // The flags of both servers, and a history's run on a new frontdesk in this process. Neither server
 // has the controllers of kube-controller-manager, unless the topic asks for them.
-import { systemClock } from '../../../../runtime/time/clock.js';
-import { TestServer } from '../../../support/servers/running-server.js';
-import { withFlagFiles } from './flag-files.js';
-import { observeHistory } from './session.js';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import { TestServer } from '../../../support/servers/running-server.ts';
+import { withFlagFiles } from './flag-files.ts';
+import { observeHistory } from './session.ts';
 
 export const sharedFlags = {
   'service-cluster-ip-range': '10.0.0.0/16',

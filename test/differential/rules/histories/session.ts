@@ -1,11 +1,11 @@
 // Sends the requests of a history to either server, and reduces their effects to lines.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '../../../store-simulation/random.js';
-import { startWebhook } from '../../../support/mock-servers/webhook-server.js';
-import { until } from '../../../support/until.js';
-import { warningsOf } from '../observe.js';
-import { describeChanges, describeResponse, describeReviews } from './describe.js';
+import { Random } from '../../../store-simulation/random.ts';
+import { startWebhook } from '../../../support/mock-servers/webhook-server.ts';
+import { until } from '../../../support/until.ts';
+import { warningsOf } from '../observe.ts';
+import { describeChanges, describeResponse, describeReviews } from './describe.ts';
 
 const patchTypes = {
   json: 'application/json-patch+json',

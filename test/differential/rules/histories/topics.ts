@@ -1,22 +1,22 @@
 // The topics that are histories of requests, by the file of their recording. ../../README.md
 // describes their fields.
-import { scriptTopics } from '../../../apiserver/rest/scripts/topics.js';
-import { auditTopics } from './topics/audit.js';
-import { builtInPluginTopics } from './topics/built-in-plugins.js';
-import { controllerTopics } from './topics/controllers.js';
-import { certificateTopics } from './topics/certificates.js';
-import { flowControlTopics } from './topics/flow-control.js';
-import { frontProxyTopics } from './topics/front-proxy.js';
-import { initialObjectsTopic } from './topics/initial-objects.js';
-import { matchingTopics } from './topics/matching.js';
-import { nodeTopics } from './topics/nodes.js';
-import { raceTopics } from './topics/races.js';
-import { roleTopics } from './topics/roles.js';
-import { sharedCountersTopic } from './topics/shared-counters.js';
-import { signingRequestTopic } from './topics/signing-requests.js';
-import { sweepTopics } from './topics/sweeps.js';
-import { tokenTopics } from './topics/tokens.js';
-import { writeTopics } from './topics/writes.js';
+import { scriptTopics } from '../../../apiserver/rest/scripts/topics.ts';
+import { auditTopics } from './topics/audit.ts';
+import { builtInPluginTopics } from './topics/built-in-plugins.ts';
+import { controllerTopics } from './topics/controllers.ts';
+import { certificateTopics } from './topics/certificates.ts';
+import { flowControlTopics } from './topics/flow-control.ts';
+import { frontProxyTopics } from './topics/front-proxy.ts';
+import { initialObjectsTopic } from './topics/initial-objects.ts';
+import { matchingTopics } from './topics/matching.ts';
+import { nodeTopics } from './topics/nodes.ts';
+import { raceTopics } from './topics/races.ts';
+import { roleTopics } from './topics/roles.ts';
+import { sharedCountersTopic } from './topics/shared-counters.ts';
+import { signingRequestTopic } from './topics/signing-requests.ts';
+import { sweepTopics } from './topics/sweeps.ts';
+import { tokenTopics } from './topics/tokens.ts';
+import { writeTopics } from './topics/writes.ts';
 
 export const historiesByFile = {
   'admission-sweeps': sweepTopics,

@@ -1,6 +1,6 @@
 // The kinds in the histories of writes. `fields` has the values that a write can set, by subresource
 // and path. Any field can also be removed.
-import { configMap, crd, pod } from '../../../support/objects/objects.js';
+import { configMap, crd, pod } from '../../../support/objects/objects.ts';
 
 const condition = (type, status = 'True') => ({
   type,

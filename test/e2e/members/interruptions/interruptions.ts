@@ -3,10 +3,9 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { changeText } from '../../../store/backend/change-file.js';
-import { until } from '../../../support/until.js';
-import { JoinedCluster } from '../joined-cluster.js';
+import { changeText } from '../../../store/backend/change-file.ts';
+import { until } from '../../../support/until.ts';
+import { JoinedCluster } from '../joined-cluster.ts';
 
 type Victim = 'member' | 'leader';
 

@@ -1,3 +1,3 @@
-import { describeInterruptedJoin } from './interruptions.js';
+import { describeInterruptedJoin } from './interruptions.ts';
 
 describeInterruptedJoin('member');

@@ -1,3 +1,3 @@
-import { describeInterruptedRepair } from './interruptions.js';
+import { describeInterruptedRepair } from './interruptions.ts';
 
 describeInterruptedRepair('member');

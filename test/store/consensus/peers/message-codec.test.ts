@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import type { Entry, Message } from '../../../../store/consensus/raft/message.js';
-import { decodeMessages, encodeMessages } from '../../../../store/consensus/peers/message-codec.js';
+import type { Entry, Message } from '../../../../store/consensus/raft/message.ts';
+import { decodeMessages, encodeMessages } from '../../../../store/consensus/peers/message-codec.ts';
 
 const id = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const count = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });

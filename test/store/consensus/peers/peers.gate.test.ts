@@ -4,25 +4,24 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from '@jest/globals';
 import {
   createCa,
   createClientCertificate,
   createServerCertificate,
-} from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../runtime/time/clock.js';
-import type { Message } from '../../../../store/consensus/raft/message.js';
-import { Connection } from '../../../../store/consensus/peers/connection.js';
-import { ForwardStream } from '../../../../store/consensus/peers/forward-stream.js';
-import { encodeMessages } from '../../../../store/consensus/peers/message-codec.js';
-import { identityHeaders, methods } from '../../../../store/consensus/peers/service.js';
-import { Peers, type PeersOptions } from '../../../../store/consensus/peers/peers.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { FaultyPort } from '../../../support/network/faulty-port.js';
-import { freePorts } from '../../../support/network/free-ports.js';
-import type { SnapshotMessage, TransportHandlers } from '../../../../store/consensus/transport.js';
-import { clientOf, serverOf, team } from '../../../support/certificates/ca-hierarchy.js';
-import { until } from '../../../support/until.js';
+} from '../../../../apiserver/pki/certificates.ts';
+import { systemClock } from '../../../../runtime/time/clock.ts';
+import type { Message } from '../../../../store/consensus/raft/message.ts';
+import { Connection } from '../../../../store/consensus/peers/connection.ts';
+import { ForwardStream } from '../../../../store/consensus/peers/forward-stream.ts';
+import { encodeMessages } from '../../../../store/consensus/peers/message-codec.ts';
+import { identityHeaders, methods } from '../../../../store/consensus/peers/service.ts';
+import { Peers, type PeersOptions } from '../../../../store/consensus/peers/peers.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { FaultyPort } from '../../../support/network/faulty-port.ts';
+import { freePorts } from '../../../support/network/free-ports.ts';
+import type { SnapshotMessage, TransportHandlers } from '../../../../store/consensus/transport.ts';
+import { clientOf, serverOf, team } from '../../../support/certificates/ca-hierarchy.ts';
+import { until } from '../../../support/until.ts';
 
 let open: Peers[] = [];
 afterEach(async () => {

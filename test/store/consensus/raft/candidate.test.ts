@@ -1,5 +1,4 @@
 // Tests which votes a candidate counts, and when it gives up (Raft §5.2; dissertation §4.1, §9.6).
-import { describe, expect, it } from '@jest/globals';
 import {
   change,
   changeEntry,
@@ -12,7 +11,7 @@ import {
   timeoutTicks,
   voteReply,
   voteRequest,
-} from './scripted-member.js';
+} from './scripted-member.ts';
 
 describe('a candidate', () => {
   it('does not count a late pre-vote as a vote', () => {

@@ -1,5 +1,4 @@
 // Tests a follower's timer, and what it does with snapshots (Raft §5.2, §7; dissertation §4.1).
-import { describe, expect, it } from '@jest/globals';
 import {
   acceptance,
   append,
@@ -14,7 +13,7 @@ import {
   threeVoters,
   timeoutTicks,
   voteRequest,
-} from './scripted-member.js';
+} from './scripted-member.ts';
 
 const entries = [entry(2, 2), entry(3, 2), entry(4, 4)];
 const otherVoters = { voters: [1n, 2n, 7n], learners: [] };

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { fieldsOf } from '../../../../store/consensus/raft/inspect.js';
-import type { MessageBody } from '../../../../store/consensus/raft/core.js';
-import type { Message } from '../../../../store/consensus/raft/message.js';
-import { defaultSettings, Member, MemoryDisk } from '../../../../console/lab/member.js';
+import { fieldsOf } from '../../../../store/consensus/raft/inspect.ts';
+import type { MessageBody } from '../../../../store/consensus/raft/core.ts';
+import type { Message } from '../../../../store/consensus/raft/message.ts';
+import { defaultSettings, Member, MemoryDisk } from '../../../../console/lab/member.ts';
 import {
   append,
   entry,
@@ -14,7 +13,7 @@ import {
   startLeader,
   voteReply,
   voteRequest,
-} from './scripted-member.js';
+} from './scripted-member.ts';
 
 const entries = [entry(2, 2), entry(3, 2), entry(4, 4)];
 const runs = [

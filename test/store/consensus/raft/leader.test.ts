@@ -1,6 +1,5 @@
 // Tests a leader's timers, limits, transfers and membership changes (dissertation §3.10, §4, §6.2).
-import { describe, expect, it } from '@jest/globals';
-import { defaultSettings } from '../../../../console/lab/member.js';
+import { defaultSettings } from '../../../../console/lab/member.ts';
 import {
   acceptance,
   append,
@@ -16,7 +15,7 @@ import {
   startLeader,
   startNewLeader,
   threeVoters,
-} from './scripted-member.js';
+} from './scripted-member.ts';
 
 const { electionTicks } = defaultSettings;
 const propose = ({ raft }: ScriptedMember, bytes = 1) => raft.propose(new Uint8Array(bytes));

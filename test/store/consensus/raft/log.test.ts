@@ -1,10 +1,9 @@
 // Compares ReplicatedLog with a plain array, wherever the saved part ends, and overwrites entries
 // while their saves are in progress.
-import { describe, expect, it } from '@jest/globals';
-import { ReplicatedLog } from '../../../../store/consensus/raft/log.js';
-import type { Entry } from '../../../../store/consensus/raft/message.js';
-import { MemoryDisk } from '../../../../console/lab/member.js';
-import { change, changeEntry, entry, threeVoters } from './scripted-member.js';
+import { ReplicatedLog } from '../../../../store/consensus/raft/log.ts';
+import type { Entry } from '../../../../store/consensus/raft/message.ts';
+import { MemoryDisk } from '../../../../console/lab/member.ts';
+import { change, changeEntry, entry, threeVoters } from './scripted-member.ts';
 
 const entries = [entry(2, 2, 32), entry(3, 2, 96), entry(4, 4), entry(5, 4), entry(6, 5, 32)];
 const indexes = [2, 3, 4, 5, 6, 7];

@@ -1,11 +1,10 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   changeMembership,
   decodeConfChange,
   encodeConfChange,
-} from '../../../../store/consensus/raft/membership.js';
-import type { Membership } from '../../../../store/consensus/raft/message.js';
-import { change } from './scripted-member.js';
+} from '../../../../store/consensus/raft/membership.ts';
+import type { Membership } from '../../../../store/consensus/raft/message.ts';
+import { change } from './scripted-member.ts';
 
 /** In "13/2", members 1 and 3 are voters, and member 2 is a learner. */
 function parse(text: string): Membership {

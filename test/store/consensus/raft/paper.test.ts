@@ -1,12 +1,11 @@
 // Tests the rules of the Raft paper (Ongaro and Ousterhout, 2014) and Ongaro's dissertation, one
 // per test, on a single core. The transcripts cover interactions between members.
 
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
-import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
-import { seededRandom } from './simulation.js';
-import type { MessageBody } from '../../../../store/consensus/raft/core.js';
-import type { Entry, Message } from '../../../../store/consensus/raft/message.js';
+import { encodeConfChange } from '../../../../store/consensus/raft/membership.ts';
+import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.ts';
+import { seededRandom } from './simulation.ts';
+import type { MessageBody } from '../../../../store/consensus/raft/core.ts';
+import type { Entry, Message } from '../../../../store/consensus/raft/message.ts';
 
 const voters = [1n, 2n, 3n];
 const membership = { voters, learners: [] };

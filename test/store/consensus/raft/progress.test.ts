@@ -1,6 +1,5 @@
 // Tests each event in each replication state. The header of progress.ts defines the states.
-import { describe, expect, it } from '@jest/globals';
-import { Progress, type ReplicationState } from '../../../../store/consensus/raft/progress.js';
+import { Progress, type ReplicationState } from '../../../../store/consensus/raft/progress.ts';
 
 /** The follower is known to match at 5, and the next append would start at 11. */
 function enter(state: ReplicationState): Progress {

@@ -1,6 +1,5 @@
 // Tests the contract between the core and its driver, which the header of raft.ts states.
-import { describe, expect, it } from '@jest/globals';
-import { defaultSettings, Member, MemoryDisk } from '../../../../console/lab/member.js';
+import { defaultSettings, Member, MemoryDisk } from '../../../../console/lab/member.ts';
 import {
   acceptance,
   append,
@@ -12,7 +11,7 @@ import {
   ScriptedMember,
   startFollower,
   voteRequest,
-} from './scripted-member.js';
+} from './scripted-member.ts';
 
 const restart = ({ disk }: ScriptedMember) => new ScriptedMember(1n, disk, defaultSettings);
 

@@ -1,8 +1,7 @@
 // Tests both sides of ReadIndex with late, lost and repeated messages (dissertation §6.4).
-import { describe, expect, it } from '@jest/globals';
-import { maxPendingReads } from '../../../../store/consensus/raft/forwarded-read-index.js';
-import type { MessageBody } from '../../../../store/consensus/raft/core.js';
-import type { Message } from '../../../../store/consensus/raft/message.js';
+import { maxPendingReads } from '../../../../store/consensus/raft/forwarded-read-index.ts';
+import type { MessageBody } from '../../../../store/consensus/raft/core.ts';
+import type { Message } from '../../../../store/consensus/raft/message.ts';
 import {
   acceptance,
   heartbeat,
@@ -10,7 +9,7 @@ import {
   type ScriptedMember,
   startFollower,
   startLeader,
-} from './scripted-member.js';
+} from './scripted-member.ts';
 
 function contextOf([message]: readonly Message[]): bigint {
   if (message === undefined || !('readContext' in message)) throw new Error('no read was started');

@@ -1,10 +1,9 @@
 // Tests how a leader replicates its log to one follower (Raft §5.3, §7), message by message, with
 // lost, late and duplicated messages. The transcripts and safety.gate.test.ts cover whole clusters.
 
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
-import type { MessageBody } from '../../../../store/consensus/raft/core.js';
-import type { Entry, Message } from '../../../../store/consensus/raft/message.js';
+import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.ts';
+import type { MessageBody } from '../../../../store/consensus/raft/core.ts';
+import type { Entry, Message } from '../../../../store/consensus/raft/message.ts';
 
 type Append = Message & { type: 'append' };
 

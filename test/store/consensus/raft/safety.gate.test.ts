@@ -1,9 +1,8 @@
 // Checks Raft's five safety properties (fig. 3) and linearizable reads over seeded random runs
 // (simulation.ts). A failure reports its seed; set SEED=n to run only that one.
 
-import { describe, expect, it } from '@jest/globals';
-import { Simulation } from './simulation.js';
-import type { Scenario } from './simulation.js';
+import { Simulation } from './simulation.ts';
+import type { Scenario } from './simulation.ts';
 
 const only = process.env['SEED'];
 const runs = Number(process.env['RUNS'] ?? 50);

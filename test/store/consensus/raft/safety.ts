@@ -2,9 +2,9 @@
 // reads. It observes only what members save and apply, and the roles that they report.
 
 import assert from 'node:assert/strict';
-import { entryText } from './transcript-text.js';
-import type { Entry, MemberId, Ready } from '../../../../store/consensus/raft/message.js';
-import type { Member, ReadOutcome } from '../../../../console/lab/member.js';
+import { entryText } from './transcript-text.ts';
+import type { Entry, MemberId, Ready } from '../../../../store/consensus/raft/message.ts';
+import type { Member, ReadOutcome } from '../../../../console/lab/member.ts';
 
 /** The index of the initial membership. */
 const startIndex = 1;

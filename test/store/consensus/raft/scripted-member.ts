@@ -1,18 +1,18 @@
 // Member 1 of a cluster whose other members the test plays, and builders for their messages.
-import type { MessageBody } from '../../../../store/consensus/raft/core.js';
-import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
+import type { MessageBody } from '../../../../store/consensus/raft/core.ts';
+import { encodeConfChange } from '../../../../store/consensus/raft/membership.ts';
 import type {
   ConfChange,
   Entry,
   Membership,
   Message,
-} from '../../../../store/consensus/raft/message.js';
+} from '../../../../store/consensus/raft/message.ts';
 import {
   defaultSettings,
   Member,
   MemoryDisk,
   type Settings,
-} from '../../../../console/lab/member.js';
+} from '../../../../console/lab/member.ts';
 
 export const threeVoters: Membership = { voters: [1n, 2n, 3n], learners: [] };
 /** The election timeout that results from `defaultSettings`. */

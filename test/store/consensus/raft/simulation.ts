@@ -2,10 +2,10 @@
 // and reordered, links are cut, saves are delayed, and members crash (losing unsaved data or
 // tearing a save) and restart. A run is deterministic for its seed.
 
-import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
-import { SafetyChecker } from './safety.js';
-import type { ConfChange, MemberId } from '../../../../store/consensus/raft/message.js';
-import type { Packet } from '../../../../console/lab/member.js';
+import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.ts';
+import { SafetyChecker } from './safety.ts';
+import type { ConfChange, MemberId } from '../../../../store/consensus/raft/message.ts';
+import type { Packet } from '../../../../console/lab/member.ts';
 
 const maxPoolSize = 200;
 const changeTypes = ['add-voter', 'add-learner', 'remove'] as const;

@@ -1,12 +1,12 @@
 // Formats Raft entries, messages and Readies as single lines, for transcripts and failure messages.
 
-import { decodeConfChange } from '../../../../store/consensus/raft/membership.js';
+import { decodeConfChange } from '../../../../store/consensus/raft/membership.ts';
 import type {
   Entry,
   Membership,
   Message,
   Ready,
-} from '../../../../store/consensus/raft/message.js';
+} from '../../../../store/consensus/raft/message.ts';
 
 export function entryText(entry: Entry): string {
   const at = `${String(entry.term)}/${String(entry.index)}`;

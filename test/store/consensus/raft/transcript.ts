@@ -12,10 +12,10 @@
 //   compact 1 index        Checkpoint, and compact the log up to the index.
 //   status, log 1, progress 1, pool
 
-import { membershipText, entryText, messageText, readyLines } from './transcript-text.js';
-import { MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
-import { TranscriptCluster } from '../../../../console/lab/transcript-cluster.js';
-import type { ConfChange, MemberId } from '../../../../store/consensus/raft/message.js';
+import { membershipText, entryText, messageText, readyLines } from './transcript-text.ts';
+import { MemoryDisk, defaultSettings } from '../../../../console/lab/member.ts';
+import { TranscriptCluster } from '../../../../console/lab/transcript-cluster.ts';
+import type { ConfChange, MemberId } from '../../../../store/consensus/raft/message.ts';
 
 export interface Block {
   readonly lines: readonly string[];

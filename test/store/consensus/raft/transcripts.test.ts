@@ -2,8 +2,7 @@
 // diff afterwards. transcript.ts documents the commands.
 
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
-import { runTranscript } from './transcript.js';
+import { runTranscript } from './transcript.ts';
 
 // The build does not copy the transcripts, so read them from the source tree.
 const dir = new URL('../../../../../test/store/consensus/raft/transcripts/', import.meta.url);

@@ -1,11 +1,10 @@
 // Tests vote granting and the handling of messages from other terms on a single core (Raft §5.1,
 // §5.2, §5.4.1; dissertation §9.6).
 
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
-import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.js';
-import type { MessageBody } from '../../../../store/consensus/raft/core.js';
-import type { Entry, Membership, Message } from '../../../../store/consensus/raft/message.js';
+import { encodeConfChange } from '../../../../store/consensus/raft/membership.ts';
+import { Member, MemoryDisk, defaultSettings } from '../../../../console/lab/member.ts';
+import type { MessageBody } from '../../../../store/consensus/raft/core.ts';
+import type { Entry, Membership, Message } from '../../../../store/consensus/raft/message.ts';
 
 const membership: Membership = { voters: [1n, 2n, 3n], learners: [] };
 const unknown = { commit: 0, commitTerm: 0 };

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { SnapshotRetries } from '../../../../store/consensus/snapshot/retries.js';
+import { SnapshotRetries } from '../../../../store/consensus/snapshot/retries.ts';
 
 it('SnapshotRetries backs off exponentially per member and resets on success', () => {
   const retries = new SnapshotRetries();

@@ -2,10 +2,9 @@
 // which observe the system calls, therefore notice a missing fsync.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { nodeDisk } from '../../../../store/consensus/wal/disk.js';
-import { createDirectory } from './temporary-directory.js';
-import { onTestFinished } from '../../../support/cleanup.js';
+import { nodeDisk } from '../../../../store/consensus/wal/disk.ts';
+import { createDirectory } from './temporary-directory.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
 
 afterEach(() => {
   jest.restoreAllMocks();

@@ -1,14 +1,13 @@
 // Tests the format of frames, and how recovery tells a torn write from corruption.
 import { crc32 } from 'node:zlib';
-import { describe, expect, it, jest } from '@jest/globals';
-import type { WalFile } from '../../../../store/consensus/wal/disk.js';
+import type { WalFile } from '../../../../store/consensus/wal/disk.ts';
 import {
   defaultSeed,
   encodeFrame,
   generateSeed,
   readFirstFrame,
   scanFrames,
-} from '../../../../store/consensus/wal/frame.js';
+} from '../../../../store/consensus/wal/frame.ts';
 
 const frameOf = (sequence: number, bytes: number): Buffer =>
   Buffer.from(encodeFrame(sequence, [Buffer.alloc(bytes, 'x')], defaultSeed));

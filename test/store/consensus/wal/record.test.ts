@@ -1,10 +1,9 @@
 // The bytes of a record are a stored format: a type byte, then little-endian fields.
-import { describe, expect, it } from '@jest/globals';
 import {
   decodeRecords,
   encodeRecord,
   type WalRecord,
-} from '../../../../store/consensus/wal/record.js';
+} from '../../../../store/consensus/wal/record.ts';
 
 const large = 2 ** 40 + 3;
 const formats: readonly { record: WalRecord; hex: string }[] = [

@@ -1,13 +1,12 @@
 // Tests which segment files a WAL writes, deletes and accepts.
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { nodeDisk } from '../../../../store/consensus/wal/disk.js';
-import { defaultSeed, encodeFrame, frameBytes } from '../../../../store/consensus/wal/frame.js';
-import { decodeRecords, encodeRecord } from '../../../../store/consensus/wal/record.js';
-import { Wal } from '../../../../store/consensus/wal/wal.js';
-import { entry, threeVoters } from '../raft/scripted-member.js';
-import { createDirectory } from './temporary-directory.js';
+import { nodeDisk } from '../../../../store/consensus/wal/disk.ts';
+import { defaultSeed, encodeFrame, frameBytes } from '../../../../store/consensus/wal/frame.ts';
+import { decodeRecords, encodeRecord } from '../../../../store/consensus/wal/record.ts';
+import { Wal } from '../../../../store/consensus/wal/wal.ts';
+import { entry, threeVoters } from '../raft/scripted-member.ts';
+import { createDirectory } from './temporary-directory.ts';
 
 const identity = { clusterId: 1n, memberId: 7n };
 const snapshotAt = (index: number, term: number) => ({ index, term, membership: threeVoters });

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished } from '../../../support/cleanup.js';
+import { onTestFinished } from '../../../support/cleanup.ts';
 
 /** Returns an empty directory that is deleted when the test ends. */
 export function createDirectory(): string {

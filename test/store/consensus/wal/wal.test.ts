@@ -1,16 +1,15 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Entry, SnapshotMetadata } from '../../../../store/consensus/raft/message.js';
-import { nodeDisk } from '../../../../store/consensus/wal/disk.js';
+import type { Entry, SnapshotMetadata } from '../../../../store/consensus/raft/message.ts';
+import { nodeDisk } from '../../../../store/consensus/wal/disk.ts';
 import {
   encodeFrame,
   WalCorruptionError,
   defaultSeed,
-} from '../../../../store/consensus/wal/frame.js';
-import { Wal, type WalOptions } from '../../../../store/consensus/wal/wal.js';
+} from '../../../../store/consensus/wal/frame.ts';
+import { Wal, type WalOptions } from '../../../../store/consensus/wal/wal.ts';
 
 const start: SnapshotMetadata = { index: 0, term: 0, membership: { voters: [7n], learners: [] } };
 const options: WalOptions = {

@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { request, type IncomingMessage } from 'node:http';
-import { gatewayPaths } from '../../../../store/etcd-server/http/gateway-paths.js';
-import { base64, post, runApi, type RunningApi } from '../running-api.js';
+import { gatewayPaths } from '../../../../store/etcd-server/http/gateway-paths.ts';
+import { base64, post, runApi, type RunningApi } from '../running-api.ts';
 
 let running: RunningApi;
 let url = '';

@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { MemberApi } from '../../../../store/index.js';
-import { statusPage } from '../../../../store/etcd-server/http/health-endpoints.js';
-import { putOp, txnOf } from '../../../contracts/operations.js';
-import { RawClient } from '../raw-client.js';
-import { runApi, type RunningApi } from '../running-api.js';
+import type { MemberApi } from '../../../../store/index.ts';
+import { statusPage } from '../../../../store/etcd-server/http/health-endpoints.ts';
+import { putOp, txnOf } from '../../../contracts/operations.ts';
+import { RawClient } from '../raw-client.ts';
+import { runApi, type RunningApi } from '../running-api.ts';
 
 let running: RunningApi;
 beforeAll(async () => {

@@ -1,7 +1,6 @@
-import { expect, it, jest } from '@jest/globals';
-import { statusPage } from '../../../../store/etcd-server/http/health-endpoints.js';
-import { openMember } from '../../../../store/index.js';
-import { onTestFinished } from '../../../support/cleanup.js';
+import { statusPage } from '../../../../store/etcd-server/http/health-endpoints.ts';
+import { openMember } from '../../../../store/index.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
 
 it.each([
   ['wal', 'linearizable_read'],

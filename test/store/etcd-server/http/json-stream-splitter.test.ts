@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { JsonStreamSplitter } from '../../../../store/etcd-server/http/json-stream-splitter.js';
+import { JsonStreamSplitter } from '../../../../store/etcd-server/http/json-stream-splitter.ts';
 
 describe('JsonStreamSplitter', () => {
   it('rejects input that exceeds the maximum nesting depth', () => {

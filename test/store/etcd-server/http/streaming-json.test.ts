@@ -1,9 +1,8 @@
 // Streamed JSON must equal the JSON that is produced in one step.
-import { describe, expect, it } from '@jest/globals';
-import { messageType } from '../../../../store/etcd-server/codec.js';
-import { encodeChunked } from '../../../../store/etcd-server/chunked-encoder.js';
-import { messageToJson } from '../../../../store/etcd-server/http/json-messages.js';
-import { jsonPieces } from '../../../../store/etcd-server/http/streaming-json.js';
+import { messageType } from '../../../../store/etcd-server/codec.ts';
+import { encodeChunked } from '../../../../store/etcd-server/chunked-encoder.ts';
+import { messageToJson } from '../../../../store/etcd-server/http/json-messages.ts';
+import { jsonPieces } from '../../../../store/etcd-server/http/streaming-json.ts';
 
 const name = 'etcdserverpb.TxnResponse';
 const kvs = Array.from({ length: 900 }, (_, at) => ({

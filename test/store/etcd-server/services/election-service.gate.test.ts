@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Etcd3 } from 'etcd3';
-import { RawClient } from '../raw-client.js';
-import { runApi, type RunningApi } from '../running-api.js';
+import { RawClient } from '../raw-client.ts';
+import { runApi, type RunningApi } from '../running-api.ts';
 
 let running: RunningApi;
 let client: RawClient;

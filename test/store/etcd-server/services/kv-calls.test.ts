@@ -1,10 +1,9 @@
 // Tests how KV calls use the response budget.
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { anonymousCaller } from '../../../../store/etcd-server/caller-identity.js';
-import { createHoldError, type Call } from '../../../../store/etcd-server/handler-types.js';
-import { kvService } from '../../../../store/etcd-server/services/kv-service.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
-import { runEtcd, type RunningEtcd } from '../running-etcd.js';
+import { anonymousCaller } from '../../../../store/etcd-server/caller-identity.ts';
+import { createHoldError, type Call } from '../../../../store/etcd-server/handler-types.ts';
+import { kvService } from '../../../../store/etcd-server/services/kv-service.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
+import { runEtcd, type RunningEtcd } from '../running-etcd.ts';
 
 const utf8 = (text: string): Buffer => Buffer.from(text);
 

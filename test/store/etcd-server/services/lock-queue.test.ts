@@ -1,15 +1,14 @@
 // Tests the lock and election queue on an in-memory store, including its behavior under compaction.
-import { describe, expect, it } from '@jest/globals';
 import {
   observeLeaders,
   type Leader,
-} from '../../../../store/etcd-server/services/election-observe.js';
+} from '../../../../store/etcd-server/services/election-observe.ts';
 import {
   leaveQueue,
   acquireInQueue,
   type QueueEntry,
-} from '../../../../store/etcd-server/services/lock-queue.js';
-import { openInMemoryStore } from '../../../support/stores/in-memory-store.js';
+} from '../../../../store/etcd-server/services/lock-queue.ts';
+import { openInMemoryStore } from '../../../support/stores/in-memory-store.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const name = bytes('e');

@@ -1,6 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { RawClient } from '../raw-client.js';
-import { runApi, type RunningApi } from '../running-api.js';
+import { RawClient } from '../raw-client.ts';
+import { runApi, type RunningApi } from '../running-api.ts';
 
 let running: RunningApi;
 let client: RawClient;

@@ -1,9 +1,8 @@
 import fs from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { useFiles } from '../../../support/use-files.js';
-import { RawClient } from '../raw-client.js';
-import { runEtcd } from '../running-etcd.js';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { RawClient } from '../raw-client.ts';
+import { runEtcd } from '../running-etcd.ts';
 
 it('a failed defragmentation names its cause, and the next one succeeds', async () => {
   await useFiles({});

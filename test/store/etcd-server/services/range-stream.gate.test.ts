@@ -1,17 +1,16 @@
 // Tests KV.RangeStream over gRPC, and its handler with a client that reads on demand.
 import { getEventListeners } from 'node:events';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { Memory } from '../../../../runtime/memory/memory.js';
-import { Replica } from '../../../../store/consensus/replica.js';
-import { StoreError } from '../../../../store/errors.js';
-import { resolveCaller } from '../../../../store/etcd-server/caller-identity.js';
-import { methodType } from '../../../../store/etcd-server/codec.js';
-import { kvService } from '../../../../store/etcd-server/services/kv-service.js';
-import { bytes, put, putOp, text, txnOf } from '../../../contracts/operations.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { until } from '../../../support/until.js';
-import { RawClient } from '../raw-client.js';
-import { runApi } from '../running-api.js';
+import { Memory } from '../../../../runtime/memory/memory.ts';
+import { Replica } from '../../../../store/consensus/replica.ts';
+import { StoreError } from '../../../../store/errors.ts';
+import { resolveCaller } from '../../../../store/etcd-server/caller-identity.ts';
+import { methodType } from '../../../../store/etcd-server/codec.ts';
+import { kvService } from '../../../../store/etcd-server/services/kv-service.ts';
+import { bytes, put, putOp, text, txnOf } from '../../../contracts/operations.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { until } from '../../../support/until.ts';
+import { RawClient } from '../raw-client.ts';
+import { runApi } from '../running-api.ts';
 
 const path = 'etcdserverpb.KV/RangeStream';
 const method = methodType(path);

@@ -1,16 +1,15 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { PartialMessage } from '../../../../store/etcd-server/codec.js';
+import type { PartialMessage } from '../../../../store/etcd-server/codec.ts';
 import type {
   WatchCreateRequest,
   WatchRequest,
   WatchResponse,
-} from '../../../../store/etcd-server/messages.js';
-import { all, bytes, put, text } from '../../../contracts/operations.js';
-import { RawClient, type RawStream } from '../raw-client.js';
-import { runEtcd, type RunningEtcd } from '../running-etcd.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { Memory } from '../../../../runtime/memory/memory.js';
-import { until } from '../../../support/until.js';
+} from '../../../../store/etcd-server/messages.ts';
+import { all, bytes, put, text } from '../../../contracts/operations.ts';
+import { RawClient, type RawStream } from '../raw-client.ts';
+import { runEtcd, type RunningEtcd } from '../running-etcd.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { Memory } from '../../../../runtime/memory/memory.ts';
+import { until } from '../../../support/until.ts';
 
 let etcd: RunningEtcd;
 let client: RawClient;

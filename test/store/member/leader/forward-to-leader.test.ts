@@ -1,7 +1,6 @@
 // A simulated follower forwards a request to a leader that is replaced before it responds.
-import { expect, it } from '@jest/globals';
-import { forwardToLeader } from '../../../../store/member/leader/forward-to-leader.js';
-import { startedCluster } from '../../../store-simulation/started-cluster.js';
+import { forwardToLeader } from '../../../../store/member/leader/forward-to-leader.ts';
+import { startedCluster } from '../../../store-simulation/started-cluster.ts';
 
 async function forwardAcrossElection(type: string) {
   const {

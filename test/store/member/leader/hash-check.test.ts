@@ -1,8 +1,7 @@
 // The verdicts of a simulated leader, for the hashes that its followers `a` and `b` report.
-import { expect, it, jest } from '@jest/globals';
-import { StoreError } from '../../../../store/errors.js';
-import { HashCheck, readHashKv } from '../../../../store/member/leader/hash-check.js';
-import { startedCluster } from '../../../store-simulation/started-cluster.js';
+import { StoreError } from '../../../../store/errors.ts';
+import { HashCheck, readHashKv } from '../../../../store/member/leader/hash-check.ts';
+import { startedCluster } from '../../../store-simulation/started-cluster.ts';
 
 /** Each function turns the leader's hash into the response of a follower in that state. */
 const responses = {

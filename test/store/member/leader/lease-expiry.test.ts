@@ -1,6 +1,5 @@
-import { expect, it, jest } from '@jest/globals';
-import { StoreError } from '../../../../store/errors.js';
-import { startedCluster } from '../../../store-simulation/started-cluster.js';
+import { StoreError } from '../../../../store/errors.ts';
+import { startedCluster } from '../../../store-simulation/started-cluster.ts';
 
 /** Grants a lease of 2 s, and after `idleMs` makes the leader's next WAL write take 1.5 s. */
 async function renewDuringSlowWrite(idleMs: number) {

@@ -1,9 +1,8 @@
 // The leader's rules for a join, on a member list and connections that each test states.
-import { describe, expect, it } from '@jest/globals';
-import { StoreError } from '../../../../store/errors.js';
-import { MembershipChanges } from '../../../../store/member/leader/membership-changes.js';
-import { decodeMember } from '../../../../store/state/members.js';
-import { infoOf, urlOf } from '../start/start-cases.js';
+import { StoreError } from '../../../../store/errors.ts';
+import { MembershipChanges } from '../../../../store/member/leader/membership-changes.ts';
+import { decodeMember } from '../../../../store/state/members.ts';
+import { infoOf, urlOf } from '../start/start-cases.ts';
 
 const electionMs = 1_000;
 const joiningId = 0x99n;

@@ -1,12 +1,11 @@
-import { describe, expect, it } from '@jest/globals';
-import type { MemberInfo } from '../../../../store/index.js';
+import type { MemberInfo } from '../../../../store/index.ts';
 import {
   checkAdd,
   checkPromote,
   checkRemove,
   type Health,
-} from '../../../../store/member/leader/reconfiguration.js';
-import { normalizePeerUrls, isPeerUrl } from '../../../../store/member/peer-urls.js';
+} from '../../../../store/member/leader/reconfiguration.ts';
+import { normalizePeerUrls, isPeerUrl } from '../../../../store/member/peer-urls.ts';
 
 /** Builds a member list: `a` has started, `a?` has not, and `a-` is a learner. */
 const members = (...specs: readonly string[]): readonly MemberInfo[] =>

@@ -1,8 +1,7 @@
 // Checks decideStart on the whole product of its inputs, and then the text of each refusal.
 import { resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { decideOnCaller, decideStart } from '../../../../store/member/start/decide-start.js';
-import { diskCases, flagCases, targetCases, urlOf } from './start-cases.js';
+import { decideOnCaller, decideStart } from '../../../../store/member/start/decide-start.ts';
+import { diskCases, flagCases, targetCases, urlOf } from './start-cases.ts';
 
 const decide = (flags, disk, target) =>
   decideStart(flagCases[flags], diskCases[disk], targetCases[target]);

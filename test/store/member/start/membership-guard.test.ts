@@ -1,12 +1,11 @@
 // The checks of a running member, on a fake clock.
 import fs from 'node:fs';
-import { expect, it } from '@jest/globals';
-import { resolveMemberSettings } from '../../../../store/member/options.js';
-import { MembershipGuard } from '../../../../store/member/start/membership-guard.js';
-import { onTestFinished } from '../../../support/cleanup.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { useFiles } from '../../../support/use-files.js';
-import { diskCases, targetCases, urlOf } from './start-cases.js';
+import { resolveMemberSettings } from '../../../../store/member/options.ts';
+import { MembershipGuard } from '../../../../store/member/start/membership-guard.ts';
+import { onTestFinished } from '../../../support/cleanup.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { useFiles } from '../../../support/use-files.ts';
+import { diskCases, targetCases, urlOf } from './start-cases.ts';
 
 const hourMs = 3_600_000;
 const caller = { urls: [urlOf('a')], hasLeader: true };

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { refusals } from '../../../../store/member/start/refusals.js';
+import { refusals } from '../../../../store/member/start/refusals.ts';
 
 it.each([
   ['https://10.1.0.2:2380', '--cluster-address=10.1.0.2'],

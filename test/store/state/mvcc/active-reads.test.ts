@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { ActiveReads } from '../../../../store/state/mvcc/active-reads.js';
+import { ActiveReads } from '../../../../store/state/mvcc/active-reads.ts';
 
 it('ActiveReads reports the oldest revision in use, and is idle after the last read', async () => {
   const reads = new ActiveReads();

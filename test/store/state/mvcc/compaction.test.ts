@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { AutoCompaction } from '../../../../store/member/leader/auto-compaction.js';
-import { parseRevisionKey } from '../../../../store/state/mvcc/revision.js';
-import { memoryBackend, type Backend } from '../../../../store/backend/backend.js';
-import { deleteOp, plainRange, putOp } from '../../../contracts/operations.js';
+import { AutoCompaction } from '../../../../store/member/leader/auto-compaction.ts';
+import { parseRevisionKey } from '../../../../store/state/mvcc/revision.ts';
+import { memoryBackend, type Backend } from '../../../../store/backend/backend.ts';
+import { deleteOp, plainRange, putOp } from '../../../contracts/operations.ts';
 import {
   apply,
   command,
@@ -11,8 +10,8 @@ import {
   openMachine,
   recordCommits,
   withLmdb,
-} from '../machines.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+} from '../machines.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 const revisionsIn = (backend: Backend): string[] =>
   [...backend.scan('key')].map(({ key }) => {

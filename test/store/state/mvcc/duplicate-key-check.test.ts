@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
-import type { Op } from '../../../../store/kv.js';
-import { checkDuplicateKeys } from '../../../../store/state/mvcc/duplicate-key-check.js';
-import { ModelStore } from '../../../contracts/model-store.js';
-import { Random } from '../../../store-simulation/random.js';
-import { codeOf, deleteOp, putOp, txnOf } from '../../../contracts/operations.js';
+import type { Op } from '../../../../store/kv.ts';
+import { checkDuplicateKeys } from '../../../../store/state/mvcc/duplicate-key-check.ts';
+import { ModelStore } from '../../../contracts/model-store.ts';
+import { Random } from '../../../store-simulation/random.ts';
+import { codeOf, deleteOp, putOp, txnOf } from '../../../contracts/operations.ts';
 
 function randomOps(random: Random, depth: number): Op[] {
   return Array.from({ length: random.integer(4) }, (): Op => {

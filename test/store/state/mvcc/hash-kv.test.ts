@@ -1,10 +1,9 @@
 // The expected hashes are what `etcdctl endpoint hashkv --rev` printed for etcd 3.7.1 after the
 // same operations. member/hash-kv-etcd.gate.test.ts compares random histories with a running etcd.
-import { describe, expect, it, jest } from '@jest/globals';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import { codeOf, deleteOp, putOp } from '../../../contracts/operations.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { apply, command, finishCompaction, openMachine } from '../machines.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import { codeOf, deleteOp, putOp } from '../../../contracts/operations.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { apply, command, finishCompaction, openMachine } from '../machines.ts';
 
 /** Returns a machine at revision 8. */
 function openWithHistory() {

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { estimateStoredBytes } from '../../../../store/state/mvcc/index-restore.js';
+import { estimateStoredBytes } from '../../../../store/state/mvcc/index-restore.ts';
 
 // LMDB stores a node of up to 2,038 bytes inline, and a larger value in pages with a 16-byte header.
 it.each([

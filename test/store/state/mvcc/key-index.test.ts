@@ -1,6 +1,5 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { sortedMap } from '../../../../store/backend/sorted-map.js';
-import { KeyIndex } from '../../../../store/state/mvcc/key-index.js';
+import { sortedMap } from '../../../../store/backend/sorted-map.ts';
+import { KeyIndex } from '../../../../store/state/mvcc/key-index.ts';
 
 /** Returns an index of one key. In its history, a negative number is the revision of a delete. */
 function indexOf(history: readonly number[]): KeyIndex {

@@ -1,14 +1,13 @@
 // Compares long histories with the model, with limits so small that every operation is split into
 // slices, and with compactions and restarts in between.
 import * as fc from 'fast-check';
-import { describe, expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import { defaultSliceBudget } from '../../../../store/state/work-meter.js';
-import { ModelStore } from '../../../contracts/model-store.js';
-import { runStep, step } from '../../../contracts/random-cases.js';
-import { LocalStore } from '../../../support/stores/local-store.js';
-import { all, collect, deleteOp, plainBatch, putOp, text } from '../../../contracts/operations.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import { defaultSliceBudget } from '../../../../store/state/work-meter.ts';
+import { ModelStore } from '../../../contracts/model-store.ts';
+import { runStep, step } from '../../../contracts/random-cases.ts';
+import { LocalStore } from '../../../support/stores/local-store.ts';
+import { all, collect, deleteOp, plainBatch, putOp, text } from '../../../contracts/operations.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 import {
   apply,
   command,
@@ -16,7 +15,7 @@ import {
   finishCompaction,
   openMachine,
   recordCommits,
-} from '../machines.js';
+} from '../machines.ts';
 
 const runs = [1, 120, defaultSliceBudget].flatMap((sliceBudget, at) =>
   [1, 2, 3, 4].map((seed) => ({ sliceBudget, seed: 10 * at + seed })),

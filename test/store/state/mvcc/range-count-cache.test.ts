@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import { RangeCountCache } from '../../../../store/state/mvcc/range-count-cache.js';
-import { between, bytes, putOp, rangeOp } from '../../../contracts/operations.js';
-import { apply, command, openMachine } from '../machines.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import { RangeCountCache } from '../../../../store/state/mvcc/range-count-cache.ts';
+import { between, bytes, putOp, rangeOp } from '../../../contracts/operations.ts';
+import { apply, command, openMachine } from '../machines.ts';
 
 describe('RangeCountCache', () => {
   const firstPage = between('a', 'z');

@@ -1,7 +1,6 @@
-import { beforeAll, expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import { all, putOp } from '../../../contracts/operations.js';
-import { apply, command, openMachine } from '../machines.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import { all, putOp } from '../../../contracts/operations.ts';
+import { apply, command, openMachine } from '../machines.ts';
 
 const keyCount = 5_000;
 let machine;

@@ -1,12 +1,11 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { memoryBackend } from '../../../../store/backend/backend.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
 import {
   defaultRecentLimits,
   recentChangeBytes,
   RecentRevisions,
-} from '../../../../store/state/mvcc/recent-revisions.js';
-import { bytes, putOp } from '../../../contracts/operations.js';
-import { apply, command, contents, openMachine } from '../machines.js';
+} from '../../../../store/state/mvcc/recent-revisions.ts';
+import { bytes, putOp } from '../../../contracts/operations.ts';
+import { apply, command, contents, openMachine } from '../machines.ts';
 
 describe('RecentRevisions', () => {
   it.each([

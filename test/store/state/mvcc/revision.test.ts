@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { encodeRevisionKey, parseRevisionKey } from '../../../../store/state/mvcc/revision.js';
+import { encodeRevisionKey, parseRevisionKey } from '../../../../store/state/mvcc/revision.ts';
 
 describe('a revision key', () => {
   const hex = '00000100000000025f0000000300000004';

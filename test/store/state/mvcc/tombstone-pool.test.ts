@@ -1,5 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
-import { TombstonePool } from '../../../../store/state/mvcc/tombstone-pool.js';
+import { TombstonePool } from '../../../../store/state/mvcc/tombstone-pool.ts';
 
 describe('TombstonePool', () => {
   it('doubles its slabs up to 64 KiB, and fills each', () => {

@@ -1,8 +1,7 @@
 // Tests validation of very large and nested txns. test/contracts/txn-cases.ts covers the general rules.
-import { expect, it } from '@jest/globals';
-import type { Op } from '../../../../store/index.js';
-import { checkTxn } from '../../../../store/state/mvcc/txn-validation.js';
-import { deleteOp, putOp, txnOf } from '../../../contracts/operations.js';
+import type { Op } from '../../../../store/index.ts';
+import { checkTxn } from '../../../../store/state/mvcc/txn-validation.ts';
+import { deleteOp, putOp, txnOf } from '../../../contracts/operations.ts';
 
 const names = Array.from({ length: 30_000 }, (_, index) => `key-${index}`);
 

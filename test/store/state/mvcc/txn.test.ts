@@ -1,15 +1,14 @@
 // Tests that the fast and the sliced paths of a transaction agree, and where the latter yields.
-import { describe, expect, it } from '@jest/globals';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import type { Compare, KeyValueStore, Txn } from '../../../../store/kv.js';
-import { defaultSliceBudget } from '../../../../store/state/work-meter.js';
-import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
-import { loadState } from '../../../../store/state/state.js';
-import { tryShortTxn } from '../../../../store/state/mvcc/txn.js';
-import { restoreIndex } from '../../../../store/state/mvcc/index-restore.js';
-import type { Command } from '../../../../store/state/command.js';
-import { ModelStore } from '../../../contracts/model-store.js';
-import { LocalStore } from '../../../support/stores/local-store.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import type { Compare, KeyValueStore, Txn } from '../../../../store/kv.ts';
+import { defaultSliceBudget } from '../../../../store/state/work-meter.ts';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.ts';
+import { loadState } from '../../../../store/state/state.ts';
+import { tryShortTxn } from '../../../../store/state/mvcc/txn.ts';
+import { restoreIndex } from '../../../../store/state/mvcc/index-restore.ts';
+import type { Command } from '../../../../store/state/command.ts';
+import { ModelStore } from '../../../contracts/model-store.ts';
+import { LocalStore } from '../../../support/stores/local-store.ts';
 import {
   all,
   between,
@@ -21,9 +20,9 @@ import {
   rangeOp,
   txnOf,
   write,
-} from '../../../contracts/operations.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { apply, command, errorOf, openMachine } from '../machines.js';
+} from '../../../contracts/operations.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { apply, command, errorOf, openMachine } from '../machines.ts';
 
 const names = Array.from({ length: 40 }, (_, i) => `k${10 + i}`);
 

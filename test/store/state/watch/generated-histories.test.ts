@@ -1,13 +1,12 @@
 // Checks generated interleavings of puts, deletes, compactions and consumers against a list of the writes.
-import { expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import { StoreError } from '../../../../store/errors.js';
-import type { WatchBatch, WatchEvent } from '../../../../store/kv.js';
-import type { StateMachine } from '../../../../store/state/state-machine.js';
-import { bytes, deleteOp, putOp, range, text } from '../../../contracts/operations.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
-import { apply, command, finishCompaction, openMachine } from '../machines.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import { StoreError } from '../../../../store/errors.ts';
+import type { WatchBatch, WatchEvent } from '../../../../store/kv.ts';
+import type { StateMachine } from '../../../../store/state/state-machine.ts';
+import { bytes, deleteOp, putOp, range, text } from '../../../contracts/operations.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
+import { apply, command, finishCompaction, openMachine } from '../machines.ts';
 
 interface Written {
   readonly revision: number;

@@ -1,8 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
-import { encodeKeyValue } from '../../../../store/state/codec.js';
-import { encodeRevisionKey } from '../../../../store/state/mvcc/revision.js';
-import { ReplayCache } from '../../../../store/state/watch/replay-cache.js';
-import { bytes } from '../../../contracts/operations.js';
+import { encodeKeyValue } from '../../../../store/state/codec.ts';
+import { encodeRevisionKey } from '../../../../store/state/mvcc/revision.ts';
+import { ReplayCache } from '../../../../store/state/watch/replay-cache.ts';
+import { bytes } from '../../../contracts/operations.ts';
 
 const kv = { key: bytes('k'), createRevision: 1, modRevision: 1, version: 1, lease: 0n };
 /** The other fields of `kv`, and the value's tag and length, take 12 bytes. */

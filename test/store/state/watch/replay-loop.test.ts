@@ -1,10 +1,9 @@
 // Counts the entries that watchers read from the backend while they catch up.
-import { describe, expect, it } from '@jest/globals';
-import { memoryBackend, type Backend } from '../../../../store/backend/backend.js';
-import type { WatchQuery } from '../../../../store/kv.js';
-import type { StateMachineOptions } from '../../../../store/state/state-machine.js';
-import { all, bytes, deleteOp, putOp, range, text } from '../../../contracts/operations.js';
-import { apply, command, openMachine, recordCommits } from '../machines.js';
+import { memoryBackend, type Backend } from '../../../../store/backend/backend.ts';
+import type { WatchQuery } from '../../../../store/kv.ts';
+import type { StateMachineOptions } from '../../../../store/state/state-machine.ts';
+import { all, bytes, deleteOp, putOp, range, text } from '../../../contracts/operations.ts';
+import { apply, command, openMachine, recordCommits } from '../machines.ts';
 
 const historyLength = 2_000;
 /** A page has at most 100 changes. */

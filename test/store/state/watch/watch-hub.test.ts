@@ -1,12 +1,11 @@
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { IntervalTree } from '../../../../store/state/watch/interval-tree.js';
-import { inRange, keyToString, toStringRange } from '../../../../store/backend/sorted-map.js';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import { all, bytes, deleteOp, plainBatch, putOp, text } from '../../../contracts/operations.js';
-import { collectGarbage } from '../../../support/garbage.js';
-import { apply, command, openMachine, withLmdb } from '../machines.js';
-import { SteppedClock } from '../../../support/clocks/stepped-clock.js';
+import { IntervalTree } from '../../../../store/state/watch/interval-tree.ts';
+import { inRange, keyToString, toStringRange } from '../../../../store/backend/sorted-map.ts';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import { all, bytes, deleteOp, plainBatch, putOp, text } from '../../../contracts/operations.ts';
+import { collectGarbage } from '../../../support/garbage.ts';
+import { apply, command, openMachine, withLmdb } from '../machines.ts';
+import { SteppedClock } from '../../../support/clocks/stepped-clock.ts';
 
 const small = { maxQueueBatches: 3, maxQueueBytes: 1e6, maxWatchers: 10 };
 

@@ -1,16 +1,15 @@
 // Tests a watch that is polled, as the servers do, at its limits and across snapshots.
 import { getEventListeners } from 'node:events';
-import { describe, expect, it, jest } from '@jest/globals';
-import { memoryBackend } from '../../../../store/backend/backend.js';
-import type { WatchQuery } from '../../../../store/kv.js';
+import { memoryBackend } from '../../../../store/backend/backend.ts';
+import type { WatchQuery } from '../../../../store/kv.ts';
 import type {
   Command,
   StateMachine,
   StateMachineOptions,
-} from '../../../../store/state/state-machine.js';
-import type { Watcher } from '../../../../store/state/watch/watcher.js';
-import { all, between, putOp, range, text } from '../../../contracts/operations.js';
-import { apply, command, openMachine } from '../machines.js';
+} from '../../../../store/state/state-machine.ts';
+import type { Watcher } from '../../../../store/state/watch/watcher.ts';
+import { all, between, putOp, range, text } from '../../../contracts/operations.ts';
+import { apply, command, openMachine } from '../machines.ts';
 
 const limits = { maxQueueBatches: 1e4, maxQueueBytes: 1e9, maxWatchers: 2 };
 const noCache = { maxRevisions: 0, maxBytes: 0 };

@@ -1,22 +1,22 @@
 // The NodeRestriction plugin. A kubelet may modify only its own Node and the Pods bound to it, and
 // not in ways that would attract other workloads or expose Secrets. The Node authorizer restricts
 // what it may read.
-import { nodeNameOfUser } from '../../../../auth/authorization/node/identity.js';
-import { qualifiedName, quote } from '../../../../apimachinery/api-error.js';
-import type { AdmissionPlugin } from '../../../chain.js';
-import { admissionForbidden } from '../../../plugin-helpers.js';
+import { nodeNameOfUser } from '../../../../auth/authorization/node/identity.ts';
+import { qualifiedName, quote } from '../../../../apimachinery/api-error.ts';
+import type { AdmissionPlugin } from '../../../chain.ts';
+import { admissionForbidden } from '../../../plugin-helpers.ts';
 import {
   checkPvcStatus,
   checkCsiNode,
   checkLease,
   checkCsr,
   checkResourceSlice,
-} from './other-resources.js';
-import { checkNode } from './node.js';
-import { checkPodCertificateRequest } from './pod-certificates.js';
-import { checkPod } from './pods.js';
-import type { NodeRuleContext, NodeRestrictionDeps, NodeRule } from './types.js';
-import { checkToken } from './tokens.js';
+} from './other-resources.ts';
+import { checkNode } from './node.ts';
+import { checkPodCertificateRequest } from './pod-certificates.ts';
+import { checkPod } from './pods.ts';
+import type { NodeRuleContext, NodeRestrictionDeps, NodeRule } from './types.ts';
+import { checkToken } from './tokens.ts';
 
 const rules: Readonly<Record<string, NodeRule>> = {
   pods: checkPod,

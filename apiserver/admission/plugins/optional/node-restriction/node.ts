@@ -1,8 +1,8 @@
 // NodeRestriction rules for Nodes. A kubelet may create and update its own Node, except for the
 // fields that steer which Pods are scheduled there.
-import { isSet, semanticDeepEqual, valueAt } from '../../../../apimachinery/field-accessors.js';
-import { quote } from '../../../../apimachinery/api-error.js';
-import type { NodeRuleContext } from './types.js';
+import { isSet, semanticDeepEqual, valueAt } from '../../../../apimachinery/field-accessors.ts';
+import { quote } from '../../../../apimachinery/api-error.ts';
+import type { NodeRuleContext } from './types.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,11 +1,11 @@
 // NodeRestriction rules for Leases, CSINodes, ResourceSlices, CSRs and PVC status.
-import { formatDiff } from '../../../../kinds/validation/diff.js';
-import { getObject, getString } from '../../../../apimachinery/field-accessors.js';
-import { kubeletClientSigner } from '../../../../kinds/validation/signer-name.js';
-import { quote } from '../../../../apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
-import { parseCsr } from '../../../../pki/csr.js';
-import type { NodeRuleContext } from './types.js';
+import { formatDiff } from '../../../../kinds/validation/diff.ts';
+import { getObject, getString } from '../../../../apimachinery/field-accessors.ts';
+import { kubeletClientSigner } from '../../../../kinds/validation/signer-name.ts';
+import { quote } from '../../../../apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.ts';
+import { parseCsr } from '../../../../pki/csr.ts';
+import type { NodeRuleContext } from './types.ts';
 
 const leaseNamespace = 'kube-node-lease';
 

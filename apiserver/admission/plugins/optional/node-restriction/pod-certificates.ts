@@ -1,11 +1,11 @@
 // The NodeRestriction rule for PodCertificateRequests. A signer trusts the names and UIDs in a
 // request, so a kubelet may only create one that describes a Pod on its own Node.
-import { errorMessage } from '../../../../../runtime/text/error-message.js';
-import { quote } from '../../../../apimachinery/api-error.js';
-import { getObjects, getString } from '../../../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../apimachinery/kube-object.js';
-import { unclassifiedError } from '../../../plugin-helpers.js';
-import { getEntryOrThrow, type NodeRuleContext } from './types.js';
+import { errorMessage } from '../../../../../runtime/text/error-message.ts';
+import { quote } from '../../../../apimachinery/api-error.ts';
+import { getObjects, getString } from '../../../../apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../../apimachinery/kube-object.ts';
+import { unclassifiedError } from '../../../plugin-helpers.ts';
+import { getEntryOrThrow, type NodeRuleContext } from './types.ts';
 
 /** A mismatch that an outdated cache can cause is a 500, so that the kubelet tries again. */
 export async function checkPodCertificateRequest(context: NodeRuleContext): Promise<void> {

@@ -1,20 +1,20 @@
 // NodeRestriction rules for Pods. A kubelet may create mirror Pods that reference no API objects,
 // and may update the status of, delete and evict the Pods bound to it.
-import { isMirrorPod, mirrorAnnotation } from '../../../../kinds/core/pod/annotations.js';
-import { visitPodReferences } from '../../../../kinds/core/pod/references.js';
+import { isMirrorPod, mirrorAnnotation } from '../../../../kinds/core/pod/annotations.ts';
+import { visitPodReferences } from '../../../../kinds/core/pod/references.ts';
 import {
   getObjects,
   isSet,
   semanticDeepEqual,
   getString,
   valueAt,
-} from '../../../../apimachinery/field-accessors.js';
-import { quote } from '../../../../apimachinery/api-error.js';
-import { ownValue } from '../../../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
-import { requireInput } from '../../../inputs.js';
-import type { Operation } from '../../../chain.js';
-import { getEntryOrThrow, type NodeRule } from './types.js';
+} from '../../../../apimachinery/field-accessors.ts';
+import { quote } from '../../../../apimachinery/api-error.ts';
+import { ownValue } from '../../../../apimachinery/json/json.ts';
+import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.ts';
+import { requireInput } from '../../../inputs.ts';
+import type { Operation } from '../../../chain.ts';
+import { getEntryOrThrow, type NodeRule } from './types.ts';
 
 export const checkPod: NodeRule = (context) => {
   const { request, node, deny } = context;

@@ -1,17 +1,17 @@
 // NodeRestriction rules for TokenRequests. A kubelet may request ServiceAccount tokens only for
 // Pods bound to it, and only for audiences that those Pods need.
-import { ephemeralPvcName } from '../../../../kinds/core/pod/references.js';
+import { ephemeralPvcName } from '../../../../kinds/core/pod/references.ts';
 import {
   getObject,
   getObjects,
   isSet,
   getString,
   getStrings,
-} from '../../../../apimachinery/field-accessors.js';
-import { ApiError, quote, formatAggregate } from '../../../../apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
-import { getEntryOrThrow, type NodeRuleContext, type NodeRule } from './types.js';
-import { yieldBeforeItem } from '../../../../../runtime/scheduler/yield.js';
+} from '../../../../apimachinery/field-accessors.ts';
+import { ApiError, quote, formatAggregate } from '../../../../apimachinery/api-error.ts';
+import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.ts';
+import { getEntryOrThrow, type NodeRuleContext, type NodeRule } from './types.ts';
+import { yieldBeforeItem } from '../../../../../runtime/scheduler/yield.ts';
 
 export const checkToken: NodeRule = async (context) => {
   const { request, node, deny } = context;

@@ -1,9 +1,9 @@
 // Types and helpers shared by the NodeRestriction rules.
-import type { Authorizer } from '../../../../auth/authorization/authorizer.js';
-import { notFound, type ApiError } from '../../../../apimachinery/api-error.js';
-import type { StoredEntry } from '../../../../storage/cache/entry.js';
-import type { AdmissionRequest } from '../../../chain.js';
-import type { EntryGetter } from '../../../listers.js';
+import type { Authorizer } from '../../../../auth/authorization/authorizer.ts';
+import { notFound, type ApiError } from '../../../../apimachinery/api-error.ts';
+import type { StoredEntry } from '../../../../storage/cache/entry.ts';
+import type { AdmissionRequest } from '../../../chain.ts';
+import type { EntryGetter } from '../../../listers.ts';
 
 export interface NodeRestrictionDeps {
   readonly getEntry: EntryGetter;

@@ -2,37 +2,37 @@
 //
 // Both tools stop at the first invalid object, and Argo CD at a wave that is not healthy. This goes
 // on, so that the report has the mistakes of the other objects too.
-import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
-import { getObject, getStringMap } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { ApiError } from '../../../../../apiserver/apimachinery/api-error.ts';
+import { getObject, getStringMap } from '../../../../../apiserver/apimachinery/field-accessors.ts';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
-import { adminName } from '../../../../../apiserver/pki/pki.js';
-import { isTooLargeForClientSideApply } from '../../../../../client/apply/apply-object.js';
-import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
-import { append } from '../../../../../runtime/collections/collections.js';
-import { errorMessage } from '../../../../../runtime/text/error-message.js';
-import { groupKindOf, isKind } from '../../../../group-kind.js';
-import { describeObject } from '../../../../report.js';
-import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.js';
-import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
-import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';
-import { hookFailedRule } from '../../../rules/installation/hook-failed.js';
-import { tooLargeForApplyRule } from '../../../rules/installation/inputs.js';
-import { immutableText } from '../../../rules/later-phases/rejections.js';
-import { problemOf, type RuleProblem } from '../../../rules/rule.js';
-import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.js';
-import type { Trial } from '../../../trial/trial.js';
-import { applyManifests, type ApplyFunction } from '../../manifests.js';
-import type { StepError } from '../../step.js';
-import type { ApplyOptions, Delivery, SyncPolicy } from '../../../../repository/model/delivery.js';
-import { listHiddenFields } from '../../../../repository/model/encryption.js';
-import { definedKindOf } from './delivery-graph.js';
-import { isAboutHiddenValue, withoutHiddenFields } from './hidden-fields.js';
-import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.js';
+} from '../../../../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.ts';
+import { adminName } from '../../../../../apiserver/pki/pki.ts';
+import { isTooLargeForClientSideApply } from '../../../../../client/apply/apply-object.ts';
+import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.ts';
+import { append } from '../../../../../runtime/collections/collections.ts';
+import { errorMessage } from '../../../../../runtime/text/error-message.ts';
+import { groupKindOf, isKind } from '../../../../group-kind.ts';
+import { describeObject } from '../../../../report.ts';
+import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.ts';
+import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.ts';
+import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.ts';
+import { hookFailedRule } from '../../../rules/installation/hook-failed.ts';
+import { tooLargeForApplyRule } from '../../../rules/installation/inputs.ts';
+import { immutableText } from '../../../rules/later-phases/rejections.ts';
+import { problemOf, type RuleProblem } from '../../../rules/rule.ts';
+import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.ts';
+import type { Trial } from '../../../trial/trial.ts';
+import { applyManifests, type ApplyFunction } from '../../manifests.ts';
+import type { StepError } from '../../step.ts';
+import type { ApplyOptions, Delivery, SyncPolicy } from '../../../../repository/model/delivery.ts';
+import { listHiddenFields } from '../../../../repository/model/encryption.ts';
+import { definedKindOf } from './delivery-graph.ts';
+import { isAboutHiddenValue, withoutHiddenFields } from './hidden-fields.ts';
+import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.ts';
 
 export interface Outcome {
   readonly errors: readonly StepError[];

@@ -1,14 +1,14 @@
 // Works out which deliveries must come before which. A delivery follows the one that has its Flux or
 // Argo CD object, and starts only when those of its `dependsOn` are ready.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#dependencies
-import { getString } from '../../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
-import { append, closureOf, getOrCompute } from '../../../../../runtime/collections/collections.js';
-import { groupKindOf, type GroupKind } from '../../../../group-kind.js';
-import { describeObject } from '../../../../report.js';
-import type { Target } from '../../../rules/rule.js';
-import type { Delivery } from '../../../../repository/model/delivery.js';
+import { getString } from '../../../../../apiserver/apimachinery/field-accessors.ts';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.ts';
+import { append, closureOf, getOrCompute } from '../../../../../runtime/collections/collections.ts';
+import { groupKindOf, type GroupKind } from '../../../../group-kind.ts';
+import { describeObject } from '../../../../report.ts';
+import type { Target } from '../../../rules/rule.ts';
+import type { Delivery } from '../../../../repository/model/delivery.ts';
 
 /** A CRD or a Namespace that one delivery needs, and another one has. */
 export interface Need {

@@ -1,8 +1,8 @@
 // The states that a delivery goes through in one reconciliation.
-import type { UnappliedCrd } from '../../../rules/moments.js';
-import type { Delivery } from '../../../../repository/model/delivery.js';
-import type { Outcome } from './apply-objects.js';
-import type { UnreadyWorkload } from './waits.js';
+import type { UnappliedCrd } from '../../../rules/moments.ts';
+import type { Delivery } from '../../../../repository/model/delivery.ts';
+import type { Outcome } from './apply-objects.ts';
+import type { UnreadyWorkload } from './waits.ts';
 
 export type DeliveryState =
   /** It has not been tried yet, or must be applied again. */

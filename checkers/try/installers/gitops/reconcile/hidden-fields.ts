@@ -1,9 +1,9 @@
 // Finds out whether an error of the server or of Helm is about the substitute of an unknown value.
-import { isJsonObject, type Json } from '../../../../../apiserver/apimachinery/kube-object.js';
-import type { FieldPath } from '../../../../../apiserver/apimachinery/yaml/source-map.js';
-import { hasHiddenValue } from '../../../../repository/model/hidden-values.js';
-import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.js';
-import { escapeRegExp } from '../../../../../runtime/text/escape-regexp.js';
+import { isJsonObject, type Json } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import type { FieldPath } from '../../../../../apiserver/apimachinery/yaml/source-map.ts';
+import { hasHiddenValue } from '../../../../repository/model/hidden-values.ts';
+import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.ts';
+import { escapeRegExp } from '../../../../../runtime/text/escape-regexp.ts';
 
 /**
  * Whether an error has the field's whole path, in one of the notations of the server and of Helm:

@@ -1,17 +1,17 @@
 // Remembers what each delivery has put into the cluster, and deletes what Flux or Argo CD would: an
 // object that has left a delivery, and everything of a delivery whose own object has been deleted.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#prune
-import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { groupKindOf } from '../../../../group-kind.js';
-import type { Trial } from '../../../trial/trial.js';
-import type { StepError } from '../../step.js';
-import { deleteObject, findLive } from './apply-objects.js';
-import { gitOpsKindOf } from '../../../../repository/clusters/collect-deliveries.js';
-import { targetOfObject } from './delivery-graph.js';
-import type { FluxRelease, Delivery } from '../../../../repository/model/delivery.js';
-import { uninstallReleases } from './releases.js';
-import { waitForDeletions } from './waits.js';
+import { ApiError } from '../../../../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { groupKindOf } from '../../../../group-kind.ts';
+import type { Trial } from '../../../trial/trial.ts';
+import type { StepError } from '../../step.ts';
+import { deleteObject, findLive } from './apply-objects.ts';
+import { gitOpsKindOf } from '../../../../repository/clusters/collect-deliveries.ts';
+import { targetOfObject } from './delivery-graph.ts';
+import type { FluxRelease, Delivery } from '../../../../repository/model/delivery.ts';
+import { uninstallReleases } from './releases.ts';
+import { waitForDeletions } from './waits.ts';
 
 export interface Inventory {
   /** The version that was last reconciled, whose policy applies when it is deleted. */

@@ -2,11 +2,11 @@
 //
 // Flux and Argo CD retry until everything that a delivery needs exists. To reach the same result
 // with few attempts, a delivery also waits for those that have its CRDs and Namespaces, if it can.
-import { describeObject } from '../../../../report.js';
-import type { StepError } from '../../step.js';
-import type { Delivery } from '../../../../repository/model/delivery.js';
-import type { DeliveryGraph, Need } from './delivery-graph.js';
-import { isAttempted, isBlocking, type Attempted, type StateLookup } from './delivery-state.js';
+import { describeObject } from '../../../../report.ts';
+import type { StepError } from '../../step.ts';
+import type { Delivery } from '../../../../repository/model/delivery.ts';
+import type { DeliveryGraph, Need } from './delivery-graph.ts';
+import { isAttempted, isBlocking, type Attempted, type StateLookup } from './delivery-state.ts';
 
 export interface Progress {
   readonly graph: DeliveryGraph;

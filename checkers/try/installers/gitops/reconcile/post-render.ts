@@ -2,15 +2,15 @@
 // post-renderers in different ways, so this writes the changed objects into a temporary chart.
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
-import { postRender } from '../../../../repository/flux/post-render.js';
-import { provideDeclaredApis, provideStandIns } from '../../../prerequisites/stand-ins.js';
-import { withoutUnservedApis } from '../../../prerequisites/unserved-apis.js';
-import { listCapabilities, type HelmOperation } from '../../helm.js';
-import type { StepResult } from '../../step.js';
-import type { FluxRelease } from '../../../../repository/model/delivery.js';
-import { helmOf, type GitOpsContext } from '../trial-context.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.ts';
+import { postRender } from '../../../../repository/flux/post-render.ts';
+import { provideDeclaredApis, provideStandIns } from '../../../prerequisites/stand-ins.ts';
+import { withoutUnservedApis } from '../../../prerequisites/unserved-apis.ts';
+import { listCapabilities, type HelmOperation } from '../../helm.ts';
+import type { StepResult } from '../../step.ts';
+import type { FluxRelease } from '../../../../repository/model/delivery.ts';
+import { helmOf, type GitOpsContext } from '../trial-context.ts';
 
 /** `ownApis` are those of the chart's CRDs, which an installation finds in its capabilities. */
 export async function deployPostRendered(

@@ -1,12 +1,12 @@
 // Decides which objects an upgrade deletes. An object that moves to another delivery survives only if
 // that one is certain to apply it first. Otherwise the two race, and this takes the worse outcome.
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../../../runtime/collections/collections.js';
-import { pluralize } from '../../../../../runtime/text/pluralize.js';
-import type { Trial } from '../../../trial/trial.js';
-import type { Delivery } from '../../../../repository/model/delivery.js';
-import type { DeliveryGraph } from './delivery-graph.js';
-import type { AdoptionCheck, Deletions, Inventories } from './inventories.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { append } from '../../../../../runtime/collections/collections.ts';
+import { pluralize } from '../../../../../runtime/text/pluralize.ts';
+import type { Trial } from '../../../trial/trial.ts';
+import type { Delivery } from '../../../../repository/model/delivery.ts';
+import type { DeliveryGraph } from './delivery-graph.ts';
+import type { AdoptionCheck, Deletions, Inventories } from './inventories.ts';
 
 /** Whether an annotation or a label keeps Flux or Argo CD from pruning the object. */
 function isProtected({ metadata }: KubeObject): boolean {

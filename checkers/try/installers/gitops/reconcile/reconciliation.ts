@@ -1,47 +1,47 @@
 // Brings the cluster to one version of all deliveries, by taking the actions that next-action.ts
 // chooses. A failure holds back only the deliveries that depend on it.
-import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { adminName } from '../../../../../apiserver/pki/pki.js';
-import { isCrd } from '../../../../../client/apply/apply-order.js';
-import { inParallel } from '../../../../../runtime/concurrency/in-parallel.js';
-import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.js';
-import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
-import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';
-import { problemOf, type RuleProblem } from '../../../rules/rule.js';
-import type { Trial } from '../../../trial/trial.js';
-import type { StepError } from '../../step.js';
+import { ApiError } from '../../../../../apiserver/apimachinery/api-error.ts';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { adminName } from '../../../../../apiserver/pki/pki.ts';
+import { isCrd } from '../../../../../client/apply/apply-order.ts';
+import { inParallel } from '../../../../../runtime/concurrency/in-parallel.ts';
+import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.ts';
+import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.ts';
+import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.ts';
+import { problemOf, type RuleProblem } from '../../../rules/rule.ts';
+import type { Trial } from '../../../trial/trial.ts';
+import type { StepError } from '../../step.ts';
 import {
   maxParallelDeliveries,
   type Delivery,
   type FluxRelease,
-} from '../../../../repository/model/delivery.js';
-import type { GitOpsContext } from '../trial-context.js';
-import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.js';
-import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.js';
+} from '../../../../repository/model/delivery.ts';
+import type { GitOpsContext } from '../trial-context.ts';
+import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.ts';
+import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.ts';
 import {
   isAttempted,
   type Attempted,
   type DeliveryState,
   type StateLookup,
-} from './delivery-state.js';
-import type { Deletions, Inventories } from './inventories.js';
+} from './delivery-state.ts';
+import type { Deletions, Inventories } from './inventories.ts';
 import {
   chooseNextAction,
   explainHeldBack,
   unmetNeedsOf,
   type Action,
   type Progress,
-} from './next-action.js';
-import { Pruning } from './pruning.js';
+} from './next-action.ts';
+import { Pruning } from './pruning.ts';
 import {
   deployRelease,
   forgetFailedRelease,
   isCausedBySubstitute,
   needsReinstallation,
   uninstallReleases,
-} from './releases.js';
-import { waitForDeletions, waitForHealth } from './waits.js';
+} from './releases.ts';
+import { waitForDeletions, waitForHealth } from './waits.ts';
 
 export interface ReconciliationOptions {
   readonly inventories: Inventories;

@@ -1,24 +1,24 @@
 // Installs, upgrades and uninstalls the release of a HelmRelease, with the user's Helm in place of
 // helm-controller. https://fluxcd.io/flux/components/helm/helmreleases/#install-configuration
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
-import { append } from '../../../../../runtime/collections/collections.js';
-import { capabilitiesOfCrd } from '../../../../repository/helm/api-versions.js';
-import { provideStandIns } from '../../../prerequisites/stand-ins.js';
-import { isUnservedApi } from '../../../prerequisites/unserved-apis.js';
-import type { UnappliedCrd } from '../../../rules/moments.js';
-import { findUnfinishedHooks } from '../../../snapshot/waiting-for.js';
-import type { Trial } from '../../../trial/trial.js';
-import { listCapabilities, type HelmOperation } from '../../helm.js';
-import { applyManifests } from '../../manifests.js';
-import { toolTextOf, type StepError, type StepResult } from '../../step.js';
-import { findUnappliedCrds } from '../../unapplied-crds.js';
-import type { Delivery, FluxRelease } from '../../../../repository/model/delivery.js';
-import { listHiddenFields } from '../../../../repository/model/encryption.js';
-import { helmOf, type GitOpsContext } from '../trial-context.js';
-import { isAboutHiddenValue } from './hidden-fields.js';
-import { deployPostRendered } from './post-render.js';
-import { findLive } from './apply-objects.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.ts';
+import { append } from '../../../../../runtime/collections/collections.ts';
+import { capabilitiesOfCrd } from '../../../../repository/helm/api-versions.ts';
+import { provideStandIns } from '../../../prerequisites/stand-ins.ts';
+import { isUnservedApi } from '../../../prerequisites/unserved-apis.ts';
+import type { UnappliedCrd } from '../../../rules/moments.ts';
+import { findUnfinishedHooks } from '../../../snapshot/waiting-for.ts';
+import type { Trial } from '../../../trial/trial.ts';
+import { listCapabilities, type HelmOperation } from '../../helm.ts';
+import { applyManifests } from '../../manifests.ts';
+import { toolTextOf, type StepError, type StepResult } from '../../step.ts';
+import { findUnappliedCrds } from '../../unapplied-crds.ts';
+import type { Delivery, FluxRelease } from '../../../../repository/model/delivery.ts';
+import { listHiddenFields } from '../../../../repository/model/encryption.ts';
+import { helmOf, type GitOpsContext } from '../trial-context.ts';
+import { isAboutHiddenValue } from './hidden-fields.ts';
+import { deployPostRendered } from './post-render.ts';
+import { findLive } from './apply-objects.ts';
 
 type Verb = HelmOperation['verb'];
 

@@ -1,11 +1,11 @@
 // Skips simulated time while Flux or Argo CD would wait: for workloads to become healthy, or for
 // objects to be deleted.
-import { isTerminating } from '../../../../../apiserver/kinds/objects.js';
-import type { ObjectName } from '../../../../report.js';
-import type { Target } from '../../../rules/rule.js';
-import { describeReadiness, readinessTypes, Workloads } from '../../../snapshot/readiness.js';
-import { nameOf } from '../../../snapshot/snapshot.js';
-import type { Trial } from '../../../trial/trial.js';
+import { isTerminating } from '../../../../../apiserver/kinds/objects.ts';
+import type { ObjectName } from '../../../../report.ts';
+import type { Target } from '../../../rules/rule.ts';
+import { describeReadiness, readinessTypes, Workloads } from '../../../snapshot/readiness.ts';
+import { nameOf } from '../../../snapshot/snapshot.ts';
+import type { Trial } from '../../../trial/trial.ts';
 
 /** Resolves to what is still pending when time no longer changes its `state`. */
 async function skipTimeWhilePending<T extends { readonly state: string }>(

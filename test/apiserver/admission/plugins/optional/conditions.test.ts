@@ -1,12 +1,11 @@
 // The conditions and settings of the optional plugins, from "Admission Control" in the Kubernetes
 // documentation. optional-plugins.test.ts tests them in a server.
-import { describe, expect, it, jest } from '@jest/globals';
-import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.js';
-import { userOf } from '../../../auth/attributes.js';
-import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
-import { admit, lookupsOf, withoutMutation, runAdmission } from '../admit.js';
-import { queueFullError } from '../../../../../apiserver/webhook-client/queue-full.js';
-import { checkConfigurationKind } from '../../../../../apiserver/admission/plugins/optional/configuration.js';
+import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.ts';
+import { userOf } from '../../../auth/attributes.ts';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.ts';
+import { admit, lookupsOf, withoutMutation, runAdmission } from '../admit.ts';
+import { queueFullError } from '../../../../../apiserver/webhook-client/queue-full.ts';
+import { checkConfigurationKind } from '../../../../../apiserver/admission/plugins/optional/configuration.ts';
 
 const open = (name, configuration, { annotations, ...deps } = {}) =>
   optionalPlugins[name](

@@ -1,13 +1,12 @@
 // Tests the ImagePolicyWebhook admission plugin.
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { start } from '../../../../support/servers/cluster-in-process.js';
+import { start } from '../../../../support/servers/cluster-in-process.ts';
 import {
   startWebhook,
   type WebhookServer,
-} from '../../../../support/mock-servers/webhook-server.js';
+} from '../../../../support/mock-servers/webhook-server.ts';
 
 interface ImageReview {
   readonly spec: { readonly containers: readonly { readonly image: string }[] };

@@ -1,7 +1,6 @@
-import { describe, expect, it, jest } from '@jest/globals';
-import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.js';
-import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
-import { lookupsOf, runAdmission } from '../admit.js';
+import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.ts';
+import { ApiError } from '../../../../../apiserver/apimachinery/api-error.ts';
+import { lookupsOf, runAdmission } from '../admit.ts';
 
 const { getEntry } = lookupsOf({ 'namespaces/shop': {} });
 const run = (create, fields) =>

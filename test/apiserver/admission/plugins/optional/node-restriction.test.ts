@@ -1,8 +1,7 @@
 // Tests the NodeRestriction admission plugin, which limits what a kubelet may write.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../../cluster/testing/index.js';
-import { start } from '../../../../support/servers/cluster-in-process.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { testCluster } from '../../../../../cluster/testing/index.ts';
+import { start } from '../../../../support/servers/cluster-in-process.ts';
 
 type FullObject = KubeObject & JsonObject;
 

@@ -1,11 +1,10 @@
 // Tests the admission plugins that are disabled by default, and per-plugin configuration.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../../cluster/testing/index.js';
-import { start } from '../../../../support/servers/cluster-in-process.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { testCluster } from '../../../../../cluster/testing/index.ts';
+import { start } from '../../../../support/servers/cluster-in-process.ts';
 
 type FullObject = KubeObject & JsonObject;
 

@@ -1,8 +1,7 @@
 // Tests the OwnerReferencesPermissionEnforcement admission plugin.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../../cluster/testing/index.js';
-import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.js';
-import { admit, builtInRegistry, permitting } from '../admit.js';
+import { testCluster } from '../../../../../cluster/testing/index.ts';
+import { optionalPlugins } from '../../../../../apiserver/admission/plugins/optional/optional-plugins.ts';
+import { admit, builtInRegistry, permitting } from '../admit.ts';
 
 const cluster = testCluster(
   {

@@ -1,13 +1,12 @@
 // Tests when one toleration is a superset of another. The expectations were recorded from
 // kube-apiserver with PodTolerationRestriction, using the wider toleration as the namespace
 // whitelist and the others on Pods.
-import { expect, it } from '@jest/globals';
 import {
   isSuperset,
   createTolerationInterner,
   dropRedundantTolerations,
-} from '../../../../../apiserver/admission/plugins/optional/toleration-superset.js';
-import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../../apiserver/admission/plugins/optional/toleration-superset.ts';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
 
 /**
  * Parses the shorthand: the key, then `=value` (Equal) or `~value` (no operator), the effect and

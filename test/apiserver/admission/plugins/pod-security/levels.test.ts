@@ -1,11 +1,10 @@
 // The fields, values and versions are from "Pod Security Standards" in the Kubernetes documentation.
-import { expect, it } from '@jest/globals';
 import {
   findViolations,
   formatViolations,
-} from '../../../../../apiserver/admission/plugins/pod-security/levels.js';
-import { runToCompletion } from '../../../../../runtime/scheduler/incremental.js';
-import { safeSysctlsOf } from '../../../../../apiserver/admission/plugins/pod-security/baseline.js';
+} from '../../../../../apiserver/admission/plugins/pod-security/levels.ts';
+import { runToCompletion } from '../../../../../runtime/scheduler/incremental.ts';
+import { safeSysctlsOf } from '../../../../../apiserver/admission/plugins/pod-security/baseline.ts';
 
 const check = (pod, level, version) =>
   formatViolations(runToCompletion(findViolations(pod, { level, version, newest: 37 })));

@@ -1,11 +1,10 @@
 // The labels and exemptions are from "Pod Security Admission" in the Kubernetes documentation.
-import { describe, expect, it } from '@jest/globals';
-import { podSecurity } from '../../../../../apiserver/admission/plugins/pod-security/pod-security.js';
-import { parsePodSecurityConfiguration } from '../../../../../apiserver/admission/plugins/pod-security/settings.js';
-import { userOf } from '../../../auth/attributes.js';
-import { admit, lookupsOf, requestOf, runAdmission } from '../admit.js';
-import { resolveStandards } from '../../../../../apiserver/admission/plugins/pod-security/labels.js';
-import { formatStandard } from '../../../../../apiserver/admission/plugins/pod-security/levels.js';
+import { podSecurity } from '../../../../../apiserver/admission/plugins/pod-security/pod-security.ts';
+import { parsePodSecurityConfiguration } from '../../../../../apiserver/admission/plugins/pod-security/settings.ts';
+import { userOf } from '../../../auth/attributes.ts';
+import { admit, lookupsOf, requestOf, runAdmission } from '../admit.ts';
+import { resolveStandards } from '../../../../../apiserver/admission/plugins/pod-security/labels.ts';
+import { formatStandard } from '../../../../../apiserver/admission/plugins/pod-security/levels.ts';
 
 const prefix = 'pod-security.kubernetes.io/';
 const configuration = {

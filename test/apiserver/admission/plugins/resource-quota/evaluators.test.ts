@@ -1,9 +1,8 @@
 // Tests the usage of each kind, according to "Resource Quotas" in the Kubernetes documentation.
-import { describe, expect, it } from '@jest/globals';
-import { parseLimitedResources } from '../../../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
-import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.js';
-import { admit, lookupsOf, requestOf, runAdmission } from '../admit.js';
-import { getQuotaEvaluator } from '../../../../../apiserver/admission/plugins/resource-quota/evaluators.js';
+import { parseLimitedResources } from '../../../../../apiserver/admission/plugins/resource-quota/limited-resources.ts';
+import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.ts';
+import { admit, lookupsOf, requestOf, runAdmission } from '../admit.ts';
+import { getQuotaEvaluator } from '../../../../../apiserver/admission/plugins/resource-quota/evaluators.ts';
 
 const quotaOf = (name, limit, used = { [name]: '0' }, limited = []) =>
   resourceQuota(

@@ -1,8 +1,7 @@
 // The cases follow "Limit PriorityClass consumption by default" in the documentation of quotas.
-import { expect, it } from '@jest/globals';
-import { parseLimitedResources } from '../../../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
-import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.js';
-import { admit, lookupsOf } from '../admit.js';
+import { parseLimitedResources } from '../../../../../apiserver/admission/plugins/resource-quota/limited-resources.ts';
+import { resourceQuota } from '../../../../../apiserver/admission/plugins/resource-quota/resource-quota.ts';
+import { admit, lookupsOf } from '../admit.ts';
 
 const urgent = { scopeName: 'PriorityClass', operator: 'In', values: ['high', 'top'] };
 const limitedResources = [

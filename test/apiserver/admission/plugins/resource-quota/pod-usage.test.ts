@@ -1,11 +1,10 @@
 // Tests the quota usage of a Pod during startup, resize and deletion.
-import { expect, it } from '@jest/globals';
 import {
   podUsage,
   gracePeriodEndMs,
-} from '../../../../../apiserver/admission/plugins/resource-quota/pod-usage.js';
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { formatQuantity } from '../../../../../apiserver/apimachinery/quantity.js';
+} from '../../../../../apiserver/admission/plugins/resource-quota/pod-usage.ts';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { formatQuantity } from '../../../../../apiserver/apimachinery/quantity.ts';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const container = (name: string, cpu: string, more: object = {}) => ({

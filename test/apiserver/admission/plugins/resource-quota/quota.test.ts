@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { readQuota } from '../../../../../apiserver/admission/plugins/resource-quota/quota.js';
+import { readQuota } from '../../../../../apiserver/admission/plugins/resource-quota/quota.ts';
 
 const hard = { pods: '1', secrets: '1' };
 

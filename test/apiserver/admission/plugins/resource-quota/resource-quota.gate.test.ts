@@ -1,10 +1,9 @@
 // Checks that ResourceQuotas are enforced exactly under concurrent writes and that usage is
 // released.
 import { setImmediate } from 'node:timers/promises';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../../cluster/testing/index.js';
-import { crd } from '../../../../support/objects/objects.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { testCluster } from '../../../../../cluster/testing/index.ts';
+import { crd } from '../../../../support/objects/objects.ts';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,9 +1,8 @@
 // The scopes are from "Resource Quotas" in the Kubernetes documentation.
-import { expect, it } from '@jest/globals';
 import {
   matchesScopes,
   parseQuotaScopes,
-} from '../../../../../apiserver/admission/plugins/resource-quota/scopes.js';
+} from '../../../../../apiserver/admission/plugins/resource-quota/scopes.ts';
 
 const names = [
   'Terminating',

@@ -1,12 +1,11 @@
 // The writes of quotas that are committed together with an object.
-import { describe, expect, it } from '@jest/globals';
 import {
   isResourceQuota,
   quotaPrecondition,
   quotaUsageHook,
-} from '../../../../../apiserver/admission/plugins/resource-quota/usage-tracker.js';
-import { builtInRegistry } from '../admit.js';
-import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
+} from '../../../../../apiserver/admission/plugins/resource-quota/usage-tracker.ts';
+import { builtInRegistry } from '../admit.ts';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.ts';
 
 const quotaOf = (used, spec) => ({ spec: { hard: used, ...spec }, status: { used } });
 const podOf = (memory) => ({

@@ -1,8 +1,7 @@
 // Tests the mapping from JWT claims to a user. Error messages match kube-apiserver.
-import { describe, expect, it } from '@jest/globals';
-import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
-import { claimsToUser } from '../../../../../apiserver/auth/authentication/oidc/claims-to-user.js';
-import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.ts';
+import { claimsToUser } from '../../../../../apiserver/auth/authentication/oidc/claims-to-user.ts';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
 
 const username = { claim: 'sub', prefix: 'x:' };
 

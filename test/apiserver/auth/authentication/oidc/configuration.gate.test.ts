@@ -1,13 +1,12 @@
 // Tests the validation of AuthenticationConfiguration. The expected messages were recorded from
 // kube-apiserver 1.34 with the same files.
-import { describe, expect, it } from '@jest/globals';
 import {
   parseAuthenticationConfiguration,
   configurationFromOidcFlags,
-} from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
-import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
-import { usesClaim } from '../../../../../apiserver/auth/authentication/oidc/expressions.js';
-import { root } from '../../../../support/certificates/ca-hierarchy.js';
+} from '../../../../../apiserver/auth/authentication/oidc/configuration.ts';
+import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.ts';
+import { usesClaim } from '../../../../../apiserver/auth/authentication/oidc/expressions.ts';
+import { root } from '../../../../support/certificates/ca-hierarchy.ts';
 
 const header = 'apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthenticationConfiguration\n';
 const ownIssuer = 'https://kubernetes.default.svc';

@@ -3,11 +3,10 @@ import { createServer } from 'node:https';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { expect, it } from '@jest/globals';
-import { fetchJson } from '../../../../../apiserver/auth/authentication/oidc/fetch-json.js';
-import { root, serverOf } from '../../../../support/certificates/ca-hierarchy.js';
-import { onTestFinished } from '../../../../support/cleanup.js';
-import { TestIssuer } from '../../../../support/mock-servers/issuer.js';
+import { fetchJson } from '../../../../../apiserver/auth/authentication/oidc/fetch-json.ts';
+import { root, serverOf } from '../../../../support/certificates/ca-hierarchy.ts';
+import { onTestFinished } from '../../../../support/cleanup.ts';
+import { TestIssuer } from '../../../../support/mock-servers/issuer.ts';
 
 it('times out on an unresponsive issuer even if garbage collection runs meanwhile', async () => {
   setFlagsFromString('--expose-gc');

@@ -1,14 +1,13 @@
 // Discovery and key rotation, from OpenID Connect Discovery 1.0 and Core 1.0, section 10.1.1.
 import { once } from 'node:events';
 import { createServer } from 'node:https';
-import { describe, expect, it } from '@jest/globals';
-import { JwksCache } from '../../../../../apiserver/auth/authentication/oidc/jwks-cache.js';
-import { onTestFinished } from '../../../../support/cleanup.js';
-import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
-import { until } from '../../../../support/until.js';
+import { JwksCache } from '../../../../../apiserver/auth/authentication/oidc/jwks-cache.ts';
+import { onTestFinished } from '../../../../support/cleanup.ts';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.ts';
+import { until } from '../../../../support/until.ts';
 import { CompactSign } from 'jose';
-import { root, serverOf } from '../../../../support/certificates/ca-hierarchy.js';
-import { issuerKey } from '../../../../support/mock-servers/issuer.js';
+import { root, serverOf } from '../../../../support/certificates/ca-hierarchy.ts';
+import { issuerKey } from '../../../../support/mock-servers/issuer.ts';
 
 const [first, second] = [await issuerKey('a', 'ES256'), await issuerKey('b', 'ES256')];
 const credentials = serverOf(root);

@@ -2,19 +2,18 @@
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { configurationFromOidcFlags } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
+import { configurationFromOidcFlags } from '../../../../../apiserver/auth/authentication/oidc/configuration.ts';
 import {
   JwtAuthenticator,
   signingAlgorithms,
-} from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
-import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
-import { watchAuthenticationConfig } from '../../../../../cluster/server/auth/authentication-config-reloader.js';
-import { parseFlags } from '../../../../../cluster/flags/config.js';
-import { issuerKey, TestIssuer } from '../../../../support/mock-servers/issuer.js';
-import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
-import { systemClock } from '../../../../../runtime/time/clock.js';
-import { until } from '../../../../support/until.js';
+} from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.ts';
+import { compileAuthenticationConfiguration } from '../../../../../apiserver/auth/authentication/oidc/config-validation.ts';
+import { watchAuthenticationConfig } from '../../../../../cluster/server/auth/authentication-config-reloader.ts';
+import { parseFlags } from '../../../../../cluster/flags/config.ts';
+import { issuerKey, TestIssuer } from '../../../../support/mock-servers/issuer.ts';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.ts';
+import { systemClock } from '../../../../../runtime/time/clock.ts';
+import { until } from '../../../../support/until.ts';
 
 const api = ['api'];
 const options = {

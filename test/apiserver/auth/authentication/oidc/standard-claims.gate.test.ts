@@ -1,6 +1,5 @@
 // The rules are those of OpenID Connect Core 1.0, section 3.1.3.7.
-import { describe, expect, it } from '@jest/globals';
-import { checkClaims } from '../../../../../apiserver/auth/authentication/oidc/standard-claims.js';
+import { checkClaims } from '../../../../../apiserver/auth/authentication/oidc/standard-claims.ts';
 
 const url = 'https://accounts.google.com';
 const check = (claims, audiences = ['b', 'a']) =>

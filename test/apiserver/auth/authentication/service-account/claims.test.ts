@@ -1,10 +1,9 @@
 // The format is from "Schema for service account private claims" in the Kubernetes documentation.
-import { expect, it } from '@jest/globals';
 import {
   claimsJson,
   readClaims,
-} from '../../../../../apiserver/auth/authentication/service-account/claims.js';
-import { readLegacyClaims } from '../../../../../apiserver/auth/authentication/service-account/legacy-tokens.js';
+} from '../../../../../apiserver/auth/authentication/service-account/claims.ts';
+import { readLegacyClaims } from '../../../../../apiserver/auth/authentication/service-account/legacy-tokens.ts';
 
 const [account, pod, secret] = ['a', 'b', 'c'].map((name) => ({ name, uid: `uid-${name}` }));
 

@@ -1,9 +1,8 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
-import { expect, it } from '@jest/globals';
 import {
   parseServiceAccountKeys,
   parseSigningKey,
-} from '../../../../../apiserver/auth/authentication/service-account/keys.js';
+} from '../../../../../apiserver/auth/authentication/service-account/keys.ts';
 
 const pemOf = (key) =>
   key.export({ type: key.type === 'public' ? 'spki' : 'pkcs8', format: 'pem' });

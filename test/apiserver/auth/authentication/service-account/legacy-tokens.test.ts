@@ -1,11 +1,10 @@
 // The labels and audit annotations are from KEP-2799.
-import { describe, expect, it, jest } from '@jest/globals';
 import {
   LegacyTokenValidator,
   legacyClaimsJson,
   readLegacyClaims,
-} from '../../../../../apiserver/auth/authentication/service-account/legacy-tokens.js';
-import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
+} from '../../../../../apiserver/auth/authentication/service-account/legacy-tokens.ts';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.ts';
 
 const account = { name: 'robot', uid: '1' };
 const readStoredClaims = () => readLegacyClaims(legacyClaimsJson('shop', account, 'a'));

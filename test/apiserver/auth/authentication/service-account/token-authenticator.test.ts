@@ -1,15 +1,14 @@
 // Follows tokens through the life of their objects, on a fake clock. The rules are from "Managing
 // Service Accounts" in the Kubernetes documentation.
 import { generateKeyPairSync } from 'node:crypto';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { decodeJwt } from 'jose';
-import { createEntryGetter } from '../../../../../apiserver/admission/listers.js';
-import { sign, verify } from '../../../../../apiserver/auth/authentication/service-account/jwt.js';
-import { toServiceAccountKey } from '../../../../../apiserver/auth/authentication/service-account/keys.js';
-import { pod } from '../../../../support/objects/objects.js';
-import { RestFixture } from '../../../../support/servers/rest-fixture.js';
-import { ServiceAccountTokens } from '../../../../../apiserver/auth/authentication/service-account/token-authenticator.js';
-import { getBoundObjectState } from '../../../../../apiserver/auth/authentication/bound-object-lookup.js';
+import { createEntryGetter } from '../../../../../apiserver/admission/listers.ts';
+import { sign, verify } from '../../../../../apiserver/auth/authentication/service-account/jwt.ts';
+import { toServiceAccountKey } from '../../../../../apiserver/auth/authentication/service-account/keys.ts';
+import { pod } from '../../../../support/objects/objects.ts';
+import { RestFixture } from '../../../../support/servers/rest-fixture.ts';
+import { ServiceAccountTokens } from '../../../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
+import { getBoundObjectState } from '../../../../../apiserver/auth/authentication/bound-object-lookup.ts';
 
 function createKey(namedCurve) {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve });

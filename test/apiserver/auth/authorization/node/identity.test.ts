@@ -1,8 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { fullAuthority } from '../../../../../apiserver/auth/authorization/authorizer.js';
-import { NodeAuthorizer } from '../../../../../apiserver/auth/authorization/node/node-authorizer.js';
-import { attributesOf, userOf } from '../../attributes.js';
-import { createInformerDeps } from '../../informer-deps.js';
+import { fullAuthority } from '../../../../../apiserver/auth/authorization/authorizer.ts';
+import { NodeAuthorizer } from '../../../../../apiserver/auth/authorization/node/node-authorizer.ts';
+import { attributesOf, userOf } from '../../attributes.ts';
+import { createInformerDeps } from '../../informer-deps.ts';
 
 it.each([
   ['system:node:a', 'system:nodes', true],

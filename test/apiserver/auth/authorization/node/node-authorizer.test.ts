@@ -1,8 +1,7 @@
 // Tests the Node authorizer: a kubelet may read the objects that its Pods reference while those
 // Pods exist.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../../cluster/testing/index.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { testCluster } from '../../../../../cluster/testing/index.ts';
 
 type FullObject = KubeObject & JsonObject;
 

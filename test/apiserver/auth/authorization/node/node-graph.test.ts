@@ -1,8 +1,7 @@
-import { beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.js';
-import { secretsOfVolume } from '../../../../../apiserver/auth/authorization/node/volume-secrets.js';
-import { RefCountedEdges } from '../../../../../apiserver/auth/authorization/node/ref-counted-edges.js';
-import { onTestFinished } from '../../../../support/cleanup.js';
+import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.ts';
+import { secretsOfVolume } from '../../../../../apiserver/auth/authorization/node/volume-secrets.ts';
+import { RefCountedEdges } from '../../../../../apiserver/auth/authorization/node/ref-counted-edges.ts';
+import { onTestFinished } from '../../../../support/cleanup.ts';
 
 let graph;
 beforeEach(() => {

@@ -1,18 +1,17 @@
 // The Node authorizer reads only some members of a Pod. Its verdicts must be those for the whole Pod.
-import { expect, it } from '@jest/globals';
 import {
   parseTrustedJson,
   stringifyJson,
-} from '../../../../../apiserver/apimachinery/json/json.js';
+} from '../../../../../apiserver/apimachinery/json/json.ts';
 import {
   NodeGraph,
   readPodMembers,
-} from '../../../../../apiserver/auth/authorization/node/node-graph.js';
-import { mirrorAnnotation } from '../../../../../apiserver/kinds/core/pod/annotations.js';
-import { visitPodReferences } from '../../../../../apiserver/kinds/core/pod/references.js';
-import { kubernetesTypes } from '../../../../../apiserver/schema/type-registry.js';
-import { Random } from '../../../../store-simulation/random.js';
-import { Filler } from '../../../../support/objects/filler.js';
+} from '../../../../../apiserver/auth/authorization/node/node-graph.ts';
+import { mirrorAnnotation } from '../../../../../apiserver/kinds/core/pod/annotations.ts';
+import { visitPodReferences } from '../../../../../apiserver/kinds/core/pod/references.ts';
+import { kubernetesTypes } from '../../../../../apiserver/schema/type-registry.ts';
+import { Random } from '../../../../store-simulation/random.ts';
+import { Filler } from '../../../../support/objects/filler.ts';
 
 const random = new Random(Number(process.env['PROPERTY_SEED'] ?? 154));
 const fullPod = new Filler().fill(kubernetesTypes.get('io.k8s.api.core.v1.Pod'));

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { RefCountedEdges } from '../../../../../apiserver/auth/authorization/node/ref-counted-edges.js';
+import { RefCountedEdges } from '../../../../../apiserver/auth/authorization/node/ref-counted-edges.ts';
 
 it('an edge exists until it is removed as often as it was added', () => {
   const edges = new RefCountedEdges();

@@ -1,13 +1,12 @@
 // Tests the denial reasons of the Node authorizer, which match kube-apiserver. `undefined` means
 // that the request is allowed.
-import { expect, it } from '@jest/globals';
-import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.js';
+import { NodeGraph } from '../../../../../apiserver/auth/authorization/node/node-graph.ts';
 import {
   limitPodCertificateRequests,
   nodeRulesByResource,
   type NodeRequest,
-} from '../../../../../apiserver/auth/authorization/node/rules.js';
-import { createLazySelectors } from '../../../../../apiserver/auth/authorization/request-selectors.js';
+} from '../../../../../apiserver/auth/authorization/node/rules.ts';
+import { createLazySelectors } from '../../../../../apiserver/auth/authorization/request-selectors.ts';
 
 const graph = new NodeGraph();
 const secret = (name: string) => ({ name, secret: { secretName: name } });

@@ -1,10 +1,9 @@
 // Tests the index from RBAC subjects to roles. A binding can have 20,000 subjects, and a subject
 // can have 10,000 bindings.
-import { expect, it, jest } from '@jest/globals';
 import {
   BindingIndex,
   type Grant,
-} from '../../../../../apiserver/auth/authorization/rbac/binding-index.js';
+} from '../../../../../apiserver/auth/authorization/rbac/binding-index.ts';
 
 const grantOf = (name: string, binding: string): readonly [Grant] => [
   { role: { kind: 'Role', name, namespace: 'a' }, binding, subjectKind: 'User' },

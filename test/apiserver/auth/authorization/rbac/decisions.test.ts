@@ -1,9 +1,8 @@
 // The reasons and limits of RbacAuthorizer, and changes of roles during a decision.
-import { describe, expect, it } from '@jest/globals';
-import { RbacAuthorizer } from '../../../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import { chargeIteration } from '../../../../../runtime/scheduler/yield.js';
-import { attributesOf } from '../../attributes.js';
-import { createInformerDeps } from '../../informer-deps.js';
+import { RbacAuthorizer } from '../../../../../apiserver/auth/authorization/rbac/rbac-authorizer.ts';
+import { chargeIteration } from '../../../../../runtime/scheduler/yield.ts';
+import { attributesOf } from '../../attributes.ts';
+import { createInformerDeps } from '../../informer-deps.ts';
 
 const roleOf = (...verbs) => ({
   rules: verbs.map((verb) => ({ verbs: [verb], apiGroups: [''], resources: ['pods'] })),

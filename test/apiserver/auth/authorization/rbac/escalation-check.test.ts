@@ -1,12 +1,11 @@
-import { expect, it, describe } from '@jest/globals';
-import { missingRules } from '../../../../../apiserver/auth/authorization/rbac/escalation-check.js';
-import { readRules } from '../../../../../apiserver/auth/authorization/rbac/policy-rule.js';
-import { userOf } from '../../attributes.js';
+import { missingRules } from '../../../../../apiserver/auth/authorization/rbac/escalation-check.ts';
+import { readRules } from '../../../../../apiserver/auth/authorization/rbac/policy-rule.ts';
+import { userOf } from '../../attributes.ts';
 import {
   emptyRule,
   fullAuthority,
-} from '../../../../../apiserver/auth/authorization/authorizer.js';
-import { runToCompletion } from '../../../../../runtime/scheduler/incremental.js';
+} from '../../../../../apiserver/auth/authorization/authorizer.ts';
+import { runToCompletion } from '../../../../../runtime/scheduler/incremental.ts';
 
 function listMissing(held, requested) {
   const steps = missingRules(

@@ -1,14 +1,13 @@
 // Tests RBAC rule matching and the privilege escalation check.
-import { describe, expect, it, jest } from '@jest/globals';
-import type { Attributes } from '../../../../../apiserver/auth/authorization/authorizer.js';
-import { missingRules } from '../../../../../apiserver/auth/authorization/rbac/escalation-check.js';
+import type { Attributes } from '../../../../../apiserver/auth/authorization/authorizer.ts';
+import { missingRules } from '../../../../../apiserver/auth/authorization/rbac/escalation-check.ts';
 import {
   ruleAllows,
   readRules,
-} from '../../../../../apiserver/auth/authorization/rbac/policy-rule.js';
-import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { fullAuthority } from '../../../../../apiserver/auth/authorization/authorizer.js';
-import { runToCompletion } from '../../../../../runtime/scheduler/incremental.js';
+} from '../../../../../apiserver/auth/authorization/rbac/policy-rule.ts';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { fullAuthority } from '../../../../../apiserver/auth/authorization/authorizer.ts';
+import { runToCompletion } from '../../../../../runtime/scheduler/incremental.ts';
 
 const user = { name: 'anna', uid: '', groups: [], extra: {} };
 const rulesOf = (...rules: JsonObject[]) => readRules({ rules });

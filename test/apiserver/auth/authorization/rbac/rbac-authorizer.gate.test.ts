@@ -1,12 +1,11 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   RbacAuthorizer,
   type AuthorizerInformerDeps,
-} from '../../../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import type { KubeObject } from '../../../../../cluster/index.js';
-import type { InformerEvent } from '../../../../../apiserver/storage/informer.js';
-import { testCluster } from '../../../../../cluster/testing/index.js';
-import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
+} from '../../../../../apiserver/auth/authorization/rbac/rbac-authorizer.ts';
+import type { KubeObject } from '../../../../../cluster/index.ts';
+import type { InformerEvent } from '../../../../../apiserver/storage/informer.ts';
+import { testCluster } from '../../../../../cluster/testing/index.ts';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.ts';
 
 // Tests RBAC authorization in a cluster with the default roles.
 describe('RBAC in a cluster', () => {

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
 import {
   formatSubject,
   RbacIndex,
-} from '../../../../../apiserver/auth/authorization/rbac/rbac-index.js';
-import { userOf } from '../../attributes.js';
+} from '../../../../../apiserver/auth/authorization/rbac/rbac-index.ts';
+import { userOf } from '../../attributes.ts';
 
 const anna = userOf('anna', ['dev', 'system:authenticated']);
 const robot = userOf('system:serviceaccount:shop:robot');

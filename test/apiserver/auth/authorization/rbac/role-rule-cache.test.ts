@@ -1,12 +1,11 @@
 // Tests the lazy parsing of role rules and the size limit of their cache.
-import { expect, it } from '@jest/globals';
 import {
   RoleRuleCache,
   estimateRulesSize,
-} from '../../../../../apiserver/auth/authorization/rbac/role-rule-cache.js';
-import { RbacIndex } from '../../../../../apiserver/auth/authorization/rbac/rbac-index.js';
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { emptyRule } from '../../../../../apiserver/auth/authorization/authorizer.js';
+} from '../../../../../apiserver/auth/authorization/rbac/role-rule-cache.ts';
+import { RbacIndex } from '../../../../../apiserver/auth/authorization/rbac/rbac-index.ts';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { emptyRule } from '../../../../../apiserver/auth/authorization/authorizer.ts';
 
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 

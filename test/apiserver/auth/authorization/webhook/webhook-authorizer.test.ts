@@ -1,11 +1,10 @@
 // The decisions of the Webhook authorizer, on a fake clock and without a connection.
-import { describe, expect, it } from '@jest/globals';
-import { compileCondition } from '../../../../../apiserver/auth/authorization/webhook/match-conditions.js';
-import { WebhookAuthorizer } from '../../../../../apiserver/auth/authorization/webhook/webhook-authorizer.js';
-import { WebhookMetrics } from '../../../../../apiserver/auth/authorization/webhook/webhook-metrics.js';
-import { SteppedClock } from '../../../../support/clocks/stepped-clock.js';
-import { attributesOf, userOf } from '../../attributes.js';
-import { queueFullError } from '../../../../../apiserver/webhook-client/queue-full.js';
+import { compileCondition } from '../../../../../apiserver/auth/authorization/webhook/match-conditions.ts';
+import { WebhookAuthorizer } from '../../../../../apiserver/auth/authorization/webhook/webhook-authorizer.ts';
+import { WebhookMetrics } from '../../../../../apiserver/auth/authorization/webhook/webhook-metrics.ts';
+import { SteppedClock } from '../../../../support/clocks/stepped-clock.ts';
+import { attributesOf, userOf } from '../../attributes.ts';
+import { queueFullError } from '../../../../../apiserver/webhook-client/queue-full.ts';
 
 /** Each call takes two seconds. `status` may be an error. */
 function open(status, { conditions = [], ...settings } = {}) {

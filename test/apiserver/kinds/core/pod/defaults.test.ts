@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../../../apiserver/apimachinery/json/json.js';
-import type { Json } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { cloneJson } from '../../../../../apiserver/apimachinery/json/json.ts';
+import type { Json } from '../../../../../apiserver/apimachinery/kube-object.ts';
 import {
   createErrors,
   created,
@@ -9,7 +8,7 @@ import {
   objectOf,
   set,
   strategyOf,
-} from '../../support.js';
+} from '../../support.ts';
 
 const pods = strategyOf('pods');
 

@@ -1,14 +1,13 @@
 // The expected values follow KEP-753 (sidecars), KEP-1287 (resizes) and KEP-2837 (Pod-level resources).
-import { expect, it } from '@jest/globals';
 import {
   effectivePodResources,
   podQuotaUsage,
-} from '../../../../../apiserver/kinds/core/pod/effective-resources.js';
+} from '../../../../../apiserver/kinds/core/pod/effective-resources.ts';
 import {
   completePodLevelResources,
   computeQosClass,
-} from '../../../../../apiserver/kinds/core/pod/pod-resources.js';
-import { Release } from '../../../../../apiserver/releases/release.js';
+} from '../../../../../apiserver/kinds/core/pod/pod-resources.ts';
+import { Release } from '../../../../../apiserver/releases/release.ts';
 
 const cpu = (request, limit) => ({
   ...(request && { requests: { cpu: `${request}` } }),

@@ -1,6 +1,5 @@
-import { expect, it } from '@jest/globals';
-import { forbidPrivileged } from '../../../../../apiserver/kinds/core/pod/privileged.js';
-import { lines, set } from '../../support.js';
+import { forbidPrivileged } from '../../../../../apiserver/kinds/core/pod/privileged.ts';
+import { lines, set } from '../../support.ts';
 
 const workloads = [
   'replicationcontrollers',

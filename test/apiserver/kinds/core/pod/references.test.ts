@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { visitPodReferences } from '../../../../../apiserver/kinds/core/pod/references.js';
+import { visitPodReferences } from '../../../../../apiserver/kinds/core/pod/references.ts';
 
 const named = { name: 'a' };
 const volume = (source) => ({ volumes: [{ name: 'data', ...source }] });

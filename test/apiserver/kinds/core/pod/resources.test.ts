@@ -1,8 +1,7 @@
 // Tests the QoS class and the defaults of Pod-level resources. The expected values come from
 // kube-apiserver.
-import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { createErrors, created, objectOf, strategyOf } from '../../support.js';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { createErrors, created, objectOf, strategyOf } from '../../support.ts';
 
 const pods = strategyOf('pods');
 const huge = 'hugepages-2Mi';

@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { createErrors, expectErrors, labelRule, nginxPod, strategyOf } from '../../support.js';
-import { podValidationCases } from '../../pod-rules.js';
+import { createErrors, expectErrors, labelRule, nginxPod, strategyOf } from '../../support.ts';
+import { podValidationCases } from '../../pod-rules.ts';
 
 const pods = strategyOf('pods');
 

@@ -1,9 +1,8 @@
 // Tests references from Pod status to the spec, with kube-apiserver's error messages, and which
 // ResourceClaims the node can read.
-import { expect, it } from '@jest/globals';
-import { visitPodReferences } from '../../../../../apiserver/kinds/core/pod/references.js';
-import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { created, lines, objectOf, strategyOf } from '../../support.js';
+import { visitPodReferences } from '../../../../../apiserver/kinds/core/pod/references.ts';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { created, lines, objectOf, strategyOf } from '../../support.ts';
 
 const strategy = strategyOf('pods');
 const gpu = 'example.com/gpu';

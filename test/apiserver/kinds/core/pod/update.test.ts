@@ -1,6 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../../../apiserver/apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { cloneJson } from '../../../../../apiserver/apimachinery/json/json.ts';
+import type { Json, JsonObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
 import {
   created,
   lines,
@@ -10,7 +9,7 @@ import {
   strategyOf,
   updateErrors,
   type Change,
-} from '../../support.js';
+} from '../../support.ts';
 
 const pods = strategyOf('pods');
 const mirrorAnnotation = 'kubernetes.io/config.mirror';

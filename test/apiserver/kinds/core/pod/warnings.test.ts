@@ -1,7 +1,6 @@
 // Checks Pod warnings and the handling of deprecated annotations against kube-apiserver.
-import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { contextOf, created, createErrors, objectOf, strategyOf } from '../../support.js';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { contextOf, created, createErrors, objectOf, strategyOf } from '../../support.ts';
 
 const pods = strategyOf('pods');
 const main: JsonObject = { name: 'a', image: 'i:1' };

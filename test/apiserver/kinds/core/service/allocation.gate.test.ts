@@ -1,9 +1,8 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { coreControllers, startControllers } from '../../../../../controllers/registry.js';
-import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { withStoreLatency } from '../../../../support/stores/store-latency.js';
-import { RestFixture } from '../../../../support/servers/rest-fixture.js';
-import { createControllerApi } from '../../../../../cluster/server/create-controller-api.js';
+import { coreControllers, startControllers } from '../../../../../controllers/registry.ts';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { withStoreLatency } from '../../../../support/stores/store-latency.ts';
+import { RestFixture } from '../../../../support/servers/rest-fixture.ts';
+import { createControllerApi } from '../../../../../cluster/server/create-controller-api.ts';
 
 const services = { resource: 'services' };
 

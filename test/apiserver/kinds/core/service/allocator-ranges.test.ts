@@ -1,11 +1,10 @@
 // Tests the ranges from which cluster IPs and node ports are allocated.
-import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import {
   AddressRange,
   FreePorts,
   PortRange,
-} from '../../../../../apiserver/kinds/core/service/allocator-ranges.js';
+} from '../../../../../apiserver/kinds/core/service/allocator-ranges.ts';
 
 class CountingSet extends Set<string> {
   lookups = 0;

@@ -1,6 +1,5 @@
 // The expected values follow KEP-1880, which defines ServiceCIDR and IPAddress.
-import { expect, it } from '@jest/globals';
-import { contextOf, created, objectOf, strategyOf } from '../../support.js';
+import { contextOf, created, objectOf, strategyOf } from '../../support.ts';
 
 const strategy = strategyOf('services');
 const service = (spec, metadata) =>

@@ -1,13 +1,12 @@
 // Tests the cluster IPs and IP families of Services on single-stack and dual-stack clusters. The
 // expected values were verified against kube-apiserver.
-import { expect, it } from '@jest/globals';
 import {
   isJsonObject,
   type JsonObject,
-} from '../../../../../apiserver/apimachinery/kube-object.js';
-import type { Strategy } from '../../../../../apiserver/kinds/resource.js';
-import { createServiceKind } from '../../../../../apiserver/kinds/core/service/service.js';
-import { contextOf, created, lines, objectOf, updated } from '../../support.js';
+} from '../../../../../apiserver/apimachinery/kube-object.ts';
+import type { Strategy } from '../../../../../apiserver/kinds/resource.ts';
+import { createServiceKind } from '../../../../../apiserver/kinds/core/service/service.ts';
+import { contextOf, created, lines, objectOf, updated } from '../../support.ts';
 
 const nodePortRange = [30000, 32767] as const;
 const singleStack = createServiceKind({ serviceIpRanges: ['10.96.0.0/16'], nodePortRange });

@@ -1,10 +1,9 @@
 // Tests Service defaults, cluster IP and node port allocation, and updates.
-import { describe, expect, it } from '@jest/globals';
-import { defaultRelease } from '../../../../../apiserver/releases/release.js';
-import { cloneJson } from '../../../../../apiserver/apimachinery/json/json.js';
-import type { Json, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { createServiceKind } from '../../../../../apiserver/kinds/core/service/service.js';
-import { serviceValidationCases } from '../../service-rules.js';
+import { defaultRelease } from '../../../../../apiserver/releases/release.ts';
+import { cloneJson } from '../../../../../apiserver/apimachinery/json/json.ts';
+import type { Json, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import { createServiceKind } from '../../../../../apiserver/kinds/core/service/service.ts';
+import { serviceValidationCases } from '../../service-rules.ts';
 import {
   contextOf,
   created,
@@ -17,7 +16,7 @@ import {
   updated,
   updateErrors,
   type Change,
-} from '../../support.js';
+} from '../../support.ts';
 
 const services = strategyOf('services');
 const web = objectOf('Service', 'web', {

@@ -1,5 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { parseDurationFormat } from '../../../../../apiserver/schema/structural/value-validation/duration-format.js';
+import { parseDurationFormat } from '../../../../../apiserver/schema/structural/value-validation/duration-format.ts';
 
 it.each([
   ['1.5h', 5_400],

@@ -1,12 +1,11 @@
 // Tests validation of values against a CRD schema, with the rules and messages of kube-openapi.
-import { describe, expect, it } from '@jest/globals';
-import type { Json } from '../../../../../apiserver/apimachinery/kube-object.js';
-import type { SchemaNode } from '../../../../../apiserver/apimachinery/schema-node.js';
-import { enumOf } from '../../../../../apiserver/schema/structural/value-validation/enums.js';
-import { formatCheck } from '../../../../../apiserver/schema/structural/value-validation/formats.js';
-import { checkValue } from '../../../../../apiserver/schema/structural/value-validation/validate.js';
-import { defaultErrors } from '../../../../../apiserver/schema/structural/structural-defaults.js';
-import { validateCustomResource } from '../../../../../apiserver/schema/structural/validate-custom-resource.js';
+import type { Json } from '../../../../../apiserver/apimachinery/kube-object.ts';
+import type { SchemaNode } from '../../../../../apiserver/apimachinery/schema-node.ts';
+import { enumOf } from '../../../../../apiserver/schema/structural/value-validation/enums.ts';
+import { formatCheck } from '../../../../../apiserver/schema/structural/value-validation/formats.ts';
+import { checkValue } from '../../../../../apiserver/schema/structural/value-validation/validate.ts';
+import { defaultErrors } from '../../../../../apiserver/schema/structural/structural-defaults.ts';
+import { validateCustomResource } from '../../../../../apiserver/schema/structural/validate-custom-resource.ts';
 
 const problems = (value: Json, node: SchemaNode): string[] =>
   checkValue({ a: value }, { type: 'object', properties: { a: node } }).map(

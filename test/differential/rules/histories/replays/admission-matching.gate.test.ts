@@ -1,3 +1,3 @@
-import { testRecording } from './test-recording.js';
+import { testRecording } from './test-recording.ts';
 
 testRecording('admission-matching');

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { observeOurServer } from '../servers.js';
-import { auditTopics } from '../topics/audit.js';
-import { testRecording } from './test-recording.js';
+import { observeOurServer } from '../servers.ts';
+import { auditTopics } from '../topics/audit.ts';
+import { testRecording } from './test-recording.ts';
 
 testRecording('audit');
 

@@ -1,7 +1,6 @@
-import { expect, it } from '@jest/globals';
-import { optionalControllers } from '../../../../../controllers/registry.js';
-import { comparedControllers } from '../topics/controllers.js';
-import { testRecording } from './test-recording.js';
+import { optionalControllers } from '../../../../../controllers/registry.ts';
+import { comparedControllers } from '../topics/controllers.ts';
+import { testRecording } from './test-recording.ts';
 
 testRecording('controllers');
 

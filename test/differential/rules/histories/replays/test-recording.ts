@@ -1,7 +1,6 @@
 // Each recording has a test file in this directory, so that Jest's workers share the replays.
-import { expect, it } from '@jest/globals';
-import { replayHistory } from '../replay.js';
-import { histories } from '../topics.js';
+import { replayHistory } from '../replay.ts';
+import { histories } from '../topics.ts';
 
 /** Declares a test for each topic that is recorded in `file`. */
 export function testRecording(file) {

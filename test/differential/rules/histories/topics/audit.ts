@@ -1,16 +1,16 @@
 // Compares audit events field by field: for each write in discovery, for a table of requests at
 // each level, and under seeded policies and webhooks.
-import { crd, crdVersion, pod } from '../../../../support/objects/objects.js';
+import { crd, crdVersion, pod } from '../../../../support/objects/objects.ts';
 import {
   add,
   configureAdmission,
   createNamespace,
   everything,
   patchWith,
-} from '../admission-setup.js';
-import { createAuditObserver, markerRule, markerToken } from '../audit-events.js';
-import { several, someOf, sometimes } from '../choices.js';
-import { sweep } from './sweeps.js';
+} from '../admission-setup.ts';
+import { createAuditObserver, markerRule, markerToken } from '../audit-events.ts';
+import { several, someOf, sometimes } from '../choices.ts';
+import { sweep } from './sweeps.ts';
 
 const levels = ['None', 'Metadata', 'Request', 'RequestResponse'];
 const stages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete'];

@@ -1,6 +1,6 @@
 // The order of webhooks, built-in plugins and the server's own checks, in states that the sweeps do
 // not reach.
-import { configMap, pod } from '../../../../support/objects/objects.js';
+import { configMap, pod } from '../../../../support/objects/objects.ts';
 import {
   add,
   alice,
@@ -10,7 +10,7 @@ import {
   everything,
   onlyAlice,
   patchWith,
-} from '../admission-setup.js';
+} from '../admission-setup.ts';
 
 const team = '/api/v1/namespaces/team';
 const pods = `${team}/pods`;

@@ -3,9 +3,9 @@
 import {
   certificateTraits,
   issueCertificate,
-} from '../../../../support/certificates/certificate-traits.js';
-import { someOf, sometimes } from '../choices.js';
-import { describeIdentity } from '../identity.js';
+} from '../../../../support/certificates/certificate-traits.ts';
+import { someOf, sometimes } from '../choices.ts';
+import { describeIdentity } from '../identity.ts';
 
 /** Returns another CA with the same subject. */
 const twinOf = ({ subject }, issuer) =>

@@ -1,8 +1,8 @@
 // The controllers that run by default, beside kube-controller-manager. Each action of each scenario
 // starts a history, which random actions continue. All histories take a step together, so that they
 // share the wait for the controllers. A case has the status codes and the changes to the objects.
-import { scenarios } from '../controller-scenarios.js';
-import { describeChanges } from '../describe.js';
+import { scenarios } from '../controller-scenarios.ts';
+import { describeChanges } from '../describe.ts';
 
 const stepCount = 4;
 

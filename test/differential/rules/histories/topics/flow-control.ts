@@ -1,6 +1,6 @@
 // The objects of API Priority and Fairness (APF): the default ones, and the rules for writing them.
-import { listChanges } from '../../observe.js';
-import { generateGroups, withChanges } from '../../topics.js';
+import { listChanges } from '../../observe.ts';
+import { generateGroups, withChanges } from '../../topics.ts';
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
 const kinds = ['FlowSchema', 'PriorityLevelConfiguration'];

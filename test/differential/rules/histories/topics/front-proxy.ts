@@ -1,9 +1,9 @@
 // Authenticates through a front proxy, on a server for each subset of its flags.
 import assert from 'node:assert/strict';
-import { frontProxyFlags } from '../../../../../cluster/flags/request-header-flags.js';
-import { issueCertificate } from '../../../../support/certificates/certificate-traits.js';
-import { someOf } from '../choices.js';
-import { describeIdentity } from '../identity.js';
+import { frontProxyFlags } from '../../../../../cluster/flags/request-header-flags.ts';
+import { issueCertificate } from '../../../../support/certificates/certificate-traits.ts';
+import { someOf } from '../choices.ts';
+import { describeIdentity } from '../identity.ts';
 
 const caFlag = 'requestheader-client-ca-file';
 const values = {

@@ -1,6 +1,6 @@
 // Seeded webhooks and policies. Each round installs new ones, and sends dry runs by two users to a
 // few endpoints, which the rules match or narrowly miss.
-import { withChanges } from '../../topics.js';
+import { withChanges } from '../../topics.ts';
 import {
   add,
   alice,
@@ -9,15 +9,15 @@ import {
   createWidgetCrd,
   patchWith,
   withMutatingPolicies,
-} from '../admission-setup.js';
-import { several, sometimes } from '../choices.js';
+} from '../admission-setup.ts';
+import { several, sometimes } from '../choices.ts';
 import {
   collectionOf,
   createsObject,
   discoverEndpoints,
   objectFor,
   requestFor,
-} from '../endpoints.js';
+} from '../endpoints.ts';
 
 const requestsPerRound = 20;
 const users = [alice, { name: 'bob', groups: ['editors'] }];

@@ -1,7 +1,7 @@
 // The Node authorizer and NodeRestriction. Each round replaces some Pods, volumes and other objects
 // that relate to a node, and asks what two kubelets may then read and write.
-import { pod } from '../../../../support/objects/objects.js';
-import { createNamespace } from '../admission-setup.js';
+import { pod } from '../../../../support/objects/objects.ts';
+import { createNamespace } from '../admission-setup.ts';
 import {
   observeAccess,
   observeDecision,
@@ -9,8 +9,8 @@ import {
   remove,
   replace,
   waitForAccess,
-} from '../authorization-setup.js';
-import { sometimes } from '../choices.js';
+} from '../authorization-setup.ts';
+import { sometimes } from '../choices.ts';
 
 const names = ['a', 'b'];
 const kubelet = (node) => ({ name: `system:node:${node}`, groups: ['system:nodes'] });

@@ -1,6 +1,6 @@
 // Two writes to one object overlap: a webhook holds alice's request until bob's has ended. A case
 // has both responses, what admission saw of alice's attempts, the stored object and a watch's events.
-import { withChanges } from '../../topics.js';
+import { withChanges } from '../../topics.ts';
 import {
   alice,
   configureAdmission,
@@ -8,9 +8,9 @@ import {
   createWidgetCrd,
   everything,
   onlyAlice,
-} from '../admission-setup.js';
-import { describeChanges, describeResponse } from '../describe.js';
-import { collectionOf, discoverEndpoints, objectFor, requestFor } from '../endpoints.js';
+} from '../admission-setup.ts';
+import { describeChanges, describeResponse } from '../describe.ts';
+import { collectionOf, discoverEndpoints, objectFor, requestFor } from '../endpoints.ts';
 
 const namespace = 'races';
 const bob = { ...alice, name: 'bob' };

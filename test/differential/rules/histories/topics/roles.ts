@@ -1,6 +1,6 @@
 // Seeded roles and bindings. Each round changes some of them, and sends requests that they grant or
 // narrowly miss.
-import { createNamespace } from '../admission-setup.js';
+import { createNamespace } from '../admission-setup.ts';
 import {
   binding,
   observeAccess,
@@ -12,8 +12,8 @@ import {
   replace,
   role,
   waitForRbac,
-} from '../authorization-setup.js';
-import { several, someOf, sometimes } from '../choices.js';
+} from '../authorization-setup.ts';
+import { several, someOf, sometimes } from '../choices.ts';
 
 const requestsPerRound = 40;
 const scopes = ['east', 'west', undefined];

@@ -1,10 +1,10 @@
 // Requests a certificate from each built-in signer, and authenticates with what it issues.
 import { X509Certificate } from 'node:crypto';
-import { loadAsn1 } from '../../../../../apiserver/pki/asn1.js';
-import { signers } from '../../../../../controllers/certificates/signers.js';
-import { certificateRequest } from '../../../../support/certificates/certificate-request.js';
-import { someOf } from '../choices.js';
-import { describeIdentity } from '../identity.js';
+import { loadAsn1 } from '../../../../../apiserver/pki/asn1.ts';
+import { signers } from '../../../../../controllers/certificates/signers.ts';
+import { certificateRequest } from '../../../../support/certificates/certificate-request.ts';
+import { someOf } from '../choices.ts';
+import { describeIdentity } from '../identity.ts';
 
 const collection = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 const controller = 'certificatesigningrequest-signing-controller';

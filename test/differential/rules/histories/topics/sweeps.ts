@@ -10,14 +10,14 @@ import {
   onlyAlice,
   patchWith,
   withMutatingPolicies,
-} from '../admission-setup.js';
+} from '../admission-setup.ts';
 import {
   collectionOf,
   createsObject,
   discoverEndpoints,
   objectFor,
   requestFor,
-} from '../endpoints.js';
+} from '../endpoints.ts';
 
 const namespace = 'sweep';
 

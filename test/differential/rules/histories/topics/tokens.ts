@@ -1,10 +1,10 @@
 // Tokens through the life of the objects that they depend on. kube-apiserver caches a token for ten
 // seconds, and accepts it for a minute after its object's deletionTimestamp. So that a run waits for
 // those times only twice, all tokens go through each stage together. A round is one token.
-import { pod } from '../../../../support/objects/objects.js';
-import { createNamespace } from '../admission-setup.js';
-import { observeDecision, remove } from '../authorization-setup.js';
-import { sometimes } from '../choices.js';
+import { pod } from '../../../../support/objects/objects.ts';
+import { createNamespace } from '../admission-setup.ts';
+import { observeDecision, remove } from '../authorization-setup.ts';
+import { sometimes } from '../choices.ts';
 
 const prefix = '/api/v1/namespaces/tokens';
 const authentication = '/apis/authentication.k8s.io/v1';

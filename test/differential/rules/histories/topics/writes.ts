@@ -1,12 +1,12 @@
 // Seeded histories of 10 to 20 writes to one object by two managers. A case has the response, the
 // changes to the stored object and to the owners of its fields, and the events of two watches.
-import { equalJson } from '../../../../../apiserver/apimachinery/json/json.js';
-import { subtract } from '../../known-differences.js';
-import { withChanges } from '../../topics.js';
-import { createNamespace } from '../admission-setup.js';
-import { several, sometimes } from '../choices.js';
-import { describeChanges, describeResponse } from '../describe.js';
-import { gadgetCrd, metadataFields, writtenKinds } from '../written-kinds.js';
+import { equalJson } from '../../../../../apiserver/apimachinery/json/json.ts';
+import { subtract } from '../../known-differences.ts';
+import { withChanges } from '../../topics.ts';
+import { createNamespace } from '../admission-setup.ts';
+import { several, sometimes } from '../choices.ts';
+import { describeChanges, describeResponse } from '../describe.ts';
+import { gadgetCrd, metadataFields, writtenKinds } from '../written-kinds.ts';
 
 const metadata = { name: 'web' };
 const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata };

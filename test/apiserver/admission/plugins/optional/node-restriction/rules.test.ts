@@ -1,11 +1,10 @@
 // Each case changes one thing in a request that the node `a` may make. The rules are from "Admission
 // Control" and "Using Node Authorization" in the Kubernetes documentation, and from KEP-4317.
-import { describe, expect, it } from '@jest/globals';
-import { nodeRestriction } from '../../../../../../apiserver/admission/plugins/optional/node-restriction/node-restriction.js';
-import { userOf } from '../../../../auth/attributes.js';
-import { certificateRequest } from '../../../../../support/certificates/certificate-request.js';
-import { admit, lookupsOf, permitting, requestOf } from '../../admit.js';
-import { ApiError } from '../../../../../../apiserver/apimachinery/api-error.js';
+import { nodeRestriction } from '../../../../../../apiserver/admission/plugins/optional/node-restriction/node-restriction.ts';
+import { userOf } from '../../../../auth/attributes.ts';
+import { certificateRequest } from '../../../../../support/certificates/certificate-request.ts';
+import { admit, lookupsOf, permitting, requestOf } from '../../admit.ts';
+import { ApiError } from '../../../../../../apiserver/apimachinery/api-error.ts';
 
 const mirror = { 'kubernetes.io/config.mirror': 'x' };
 const projected = (source) => ({
