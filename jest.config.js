@@ -1,5 +1,4 @@
-// Jest selects tests by their paths in test/, and native-runner.mjs loads them from dist/. A file's
-// suffix is its tier, and each tier is a project.
+// A file's suffix is its tier, and each tier is a project.
 import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fromRoot } from './scripts/project.mjs';
@@ -12,7 +11,7 @@ if (process.argv.some((arg) => /^--(coverage|collectCoverage)(=true)?$/.test(arg
   throw new Error('for coverage, run: npm test -- --coverage');
 
 // `npm test` has done this already, but `npx jest` and editors have not.
-execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--assets-only'], {
+execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tools', '--assets-only'], {
   stdio: 'inherit',
 });
 

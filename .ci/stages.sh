@@ -48,19 +48,19 @@ run_tests() {
 # run_built MODULE [ARGUMENT...]: builds, and runs a program below test/.
 run_built() {
   npm run --silent build
-  node "dist/test/$1.js" "${@:2}"
+  node "test/$1.ts" "${@:2}"
 }
 
 # Builds, and then removes NODE_EXTRA_CA_CERTS for the rest of a stage that downloads nothing more.
 # Node.js parses that file at every start, which can take four times as long as the start itself.
 prepare_offline_tests() {
-  node scripts/prepare.mjs --tests --playground
+  node scripts/prepare.mjs --tools --playground
   unset NODE_EXTRA_CA_CERTS
 }
 
 stage_lint() {
   # The build holds a lock that the tests wait for, so it keeps its priority.
-  node scripts/prepare.mjs --tests --playground
+  node scripts/prepare.mjs --tools --playground
   nice -n 19 npm run --silent lint
 }
 

@@ -1,5 +1,5 @@
-// Locates the files that ship with the package. The code runs from the bundle and from transpiled
-// modules, which are at different depths, so the package root is found by searching upwards.
+// Locates the files that ship with the package. The code runs from the bundle and from the
+// source, which are at different depths, so the package root is found by searching upwards.
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

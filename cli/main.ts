@@ -15,7 +15,7 @@ async function main(argv: readonly string[]): Promise<void> {
     const { runEtcdPlaceholder } = await import('./envtest/etcd-placeholder.ts');
     if ((await runEtcdPlaceholder(argv.slice(1))) === 'stopped') process.exit(0);
   }
-  // The transpiled sources that tests run have no bundle beside them.
+  // There is no bundle beside this file if Node.js runs it from the source.
   const { program } = loadBundle(argv) ?? (await import('./program.ts'));
   // A command that never finishes must not succeed when the event loop runs out of work.
   process.exitCode = 1;

@@ -15,7 +15,7 @@ const outdir = 'dist/bundle/commonjs';
 const pathToRoot = '../../../';
 
 /** `lsp` has its own bundle, because its code would add to the start of a server. */
-const omittedModule = './lsp/lsp.js';
+const omittedModule = './lsp/lsp.ts';
 
 // jose is only an ES module, which Jest cannot require(). A separate file calls import() instead.
 // Module#require loads that file with Node.js's loader, even in Jest.
@@ -180,7 +180,7 @@ function writeMain({ commands }) {
   const bundles = Object.fromEntries(
     Object.entries(commands).map(([name, { bundle }]) => [name, { bundle }]),
   );
-  const main = { entryPoints: ['cli/main.ts'], external: ['./program.js'] };
+  const main = { entryPoints: ['cli/main.ts'], external: ['./program.ts'] };
   writeBundle({
     ...commonJsOptions,
     ...shortCommandOptions,

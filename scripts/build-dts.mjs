@@ -125,7 +125,7 @@ function findReachableSources(ts) {
     const { outputText } = ts.transpileDeclaration(text, { fileName: source });
     for (const { fileName } of ts.preProcessFile(outputText).importedFiles) {
       if (fileName.startsWith('.') && !fileName.endsWith('/built-in-types.js'))
-        sources.add(posix.join(dirname(source), fileName.replace(/\.js$/, '.ts')));
+        sources.add(posix.join(dirname(source), fileName));
     }
   }
   return [...sources];

@@ -2,29 +2,27 @@
 // nothing and exits with 1 if a page is out of date.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { challenges } from '../console/lessons/challenges/challenges.ts';
+import { experimentTitles } from '../console/lessons/experiment-titles.ts';
+import { secondTerminalHint } from '../console/lessons/lesson.ts';
+import {
+  lessonAfter,
+  lessonFragment,
+  lessons,
+  lessonsBySubject,
+  numberOf,
+  slugOf,
+} from '../console/lessons/lessons.ts';
 import { formatPage } from './format-page.mjs';
-import { bundleToString, importString } from './esbuild.mjs';
 import { glossary } from './lesson-glossary.mjs';
 import { fromRoot } from './project.mjs';
 
-/** @typedef {typeof import('../console/lessons/lessons.ts')} LessonsModule */
-/** @typedef {LessonsModule['lessons'][number]} Lesson */
+/** @import { Lesson } from '../console/lessons/lesson.ts' */
 
 const directory = fromRoot('docs/lessons');
-const { lessons, lessonAfter, lessonFragment, lessonsBySubject, numberOf, slugOf } =
-  /** @type {LessonsModule} */ (await importString(bundleToString('console/lessons/lessons.ts')));
 
 /** Returns a name such as `1-what-is-stored.md`. */
 const fileNameOf = (/** @type {Lesson} */ lesson) => `${numberOf(lesson)}-${slugOf(lesson)}.md`;
-
-const { secondTerminalHint } = /** @type {typeof import('../console/lessons/lesson.ts')} */ (
-  await importString(bundleToString('console/lessons/lesson.ts'))
-);
-
-const { experimentTitles } =
-  /** @type {typeof import('../console/lessons/experiment-titles.ts')} */ (
-    await importString(bundleToString('console/lessons/experiment-titles.ts'))
-  );
 
 /** @param {Lesson} lesson */
 const linkTo = (lesson) => `[${lesson.title}](${fileNameOf(lesson)})`;
@@ -78,10 +76,6 @@ function formatLesson(lesson) {
       : `Next lesson: ${linkTo(next)}`,
   ].join('\n\n');
 }
-
-const { challenges } = /** @type {typeof import('../console/lessons/challenges/challenges.ts')} */ (
-  await importString(bundleToString('console/lessons/challenges/challenges.ts'))
-);
 
 const overview = [
   '# Lessons',

@@ -44,7 +44,7 @@ buildFieldDescriptions();
 writeFileSync(fromRoot('dist/bundle/commit.txt'), describeCommit());
 await buildValidators();
 
-// The transpiled sources read the files above, and need nothing else from dist/bundle.
+// The unbundled source reads the files above, and needs nothing else from dist/bundle.
 if (!process.argv.includes('--assets-only')) {
   const esModules = writeBundle({
     ...nodeOptions,

@@ -1,10 +1,5 @@
 // Generates the reference of the feature gates from the server's table.
-import { pathToFileURL } from 'node:url';
-import { fromRoot } from './project.mjs';
-
-/** @type {typeof import('../apiserver/releases/gates.ts')} */
-// oxlint-disable-next-line typescript/no-unsafe-assignment -- The line above has the type.
-const { gates } = await import(pathToFileURL(fromRoot('dist/apiserver/releases/gates.js')).href);
+import { gates } from '../apiserver/releases/gates.ts';
 
 /** @param {number | undefined} minor */
 const formatRelease = (minor) => (minor === undefined ? '' : `1.${minor}`);

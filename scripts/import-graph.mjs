@@ -9,7 +9,7 @@ const patterns = {
   dynamic: /\bimport\(\s*'(.+?)'/g,
   type: /^(?:import|export) type [\w\s,*{}]+ from '(.+?)'/gm,
   /** Matches the path of a module that runs as a worker or as a child process. */
-  url: /\bnew URL\('([\w./-]+\.m?js)', import\.meta\.url\)/g,
+  url: /\bnew URL\('([\w./-]+\.(?:ts|m?js))', import\.meta\.url\)/g,
 };
 
 export class ImportGraph {
@@ -54,19 +54,8 @@ export class ImportGraph {
     const text = readFileSync(join(this.#root, file), 'utf8');
     return this.#kinds.flatMap((kind) =>
       Array.from(text.matchAll(patterns[kind]), ([, name = '']) =>
-        kind === 'url' || name.startsWith('.') ? this.#resolve(file, name) : name,
+        kind === 'url' || name.startsWith('.') ? posix.join(file, '..', name) : name,
       ),
     );
-  }
-
-  /**
-   * An import names the transpiled file, and this returns its source.
-   *
-   * @param {string} importer
-   * @param {string} name
-   */
-  #resolve(importer, name) {
-    const source = posix.join(importer, '..', name.replace(/\.js$/, '.ts'));
-    return existsSync(join(this.#root, `${source}x`)) ? `${source}x` : source;
   }
 }

@@ -2,11 +2,10 @@
 // that are up to date are skipped. This file imports no packages, because none may be installed yet.
 //
 //   --tools         Also install Jest, the linters and the other packages of test/tools.
-//   --tests         As --tools, and transpile the sources and tests to dist/, where Jest loads them.
 //   --playground    Also install the packages of playground/, which nothing else needs.
 //   --install-only  Build nothing.
 //   --no-types      Leave out the library's type declarations, and the compiler that writes them.
-//   --assets-only   Build only the files in dist/bundle that the transpiled sources read.
+//   --assets-only   Build only the files in dist/bundle that the source reads when it runs unbundled.
 //   --clean         Rebuild dist/bundle from scratch, for `npm pack`.
 import './check-node-version.cjs';
 import { existsSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
@@ -21,15 +20,6 @@ import { findModelPackage } from './model-package.mjs';
 import { fromRoot, sourceDirectories } from './project.mjs';
 import { runIfNeeded, runStep } from './run-step.mjs';
 
-/** The playground's page runs only in a browser. */
-const transpiledDirectories = [
-  ...sourceDirectories,
-  'playground/shell',
-  'playground/cluster',
-  'playground/node',
-  'test',
-];
-
 /**
  * Returns the newest modification time of a file or a tree. A directory's own time counts, because
  * it changes when a file is deleted.
@@ -42,21 +32,6 @@ function lastModifiedMs(path) {
   if (!stats?.isDirectory()) return stats?.mtimeMs ?? 0;
   const children = readdirSync(fromRoot(path)).map((name) => lastModifiedMs(join(path, name)));
   return Math.max(stats.mtimeMs, ...children);
-}
-
-/**
- * Deletes transpiled files whose source no longer exists, so that jest does not run deleted tests.
- *
- * @param {string} directory
- */
-function removeOrphans(directory) {
-  if (!existsSync(fromRoot('dist', directory))) return;
-  for (const entry of readdirSync(fromRoot('dist', directory), { withFileTypes: true })) {
-    const path = join(directory, entry.name);
-    if (entry.isDirectory()) removeOrphans(path);
-    else if (!existsSync(fromRoot(path.replace(/\.js(\.map)?$/, '.ts'))))
-      rmSync(fromRoot('dist', path));
-  }
 }
 
 /**
@@ -98,7 +73,7 @@ refuseGlobalLinkToClone();
 
 const needsTypes = !hasFlag('--no-types') && !hasFlag('--assets-only');
 
-if (hasFlag('--tools') || hasFlag('--tests')) await installTools();
+if (hasFlag('--tools')) await installTools();
 else await installBuildPackages({ needsTypes });
 if (hasFlag('--playground')) await installPackagesOf('playground');
 if (hasFlag('--install-only')) process.exit(0);
@@ -127,17 +102,5 @@ if (!hasFlag('--assets-only')) {
 if (needsTypes) {
   await buildIfOutdated('dist/bundle/.declared', bundleInputs, () => {
     runStep('writing type declarations', [process.execPath, 'scripts/build-dts.mjs']);
-  });
-}
-
-if (hasFlag('--tests')) {
-  const stamp = 'dist/.compiled';
-  await buildIfOutdated(stamp, transpiledDirectories, () => {
-    for (const directory of transpiledDirectories) removeOrphans(directory);
-    // A change to the transpiler or its settings affects every file.
-    const settingsMs = Math.max(...['scripts/transpile.mjs', 'tsconfig.json'].map(lastModifiedMs));
-    const sinceMs = lastModifiedMs(stamp) < settingsMs ? 0 : lastModifiedMs(stamp);
-    const args = ['scripts/transpile.mjs', String(sinceMs), ...transpiledDirectories];
-    runStep('transpiling', [process.execPath, ...args]);
   });
 }

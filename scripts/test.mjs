@@ -40,7 +40,7 @@ async function runOnEachChange() {
 function runWithCoverage() {
   const c8 = [
     fromRoot('node_modules/c8/bin/c8.js'),
-    ...sourceDirectories.map((directory) => `--include=dist/${directory}/**`),
+    ...sourceDirectories.map((directory) => `--include=${directory}/**`),
     ...['--reporter=text-summary', '--reporter=html', '--merge-async'],
   ];
   // A worker writes its coverage when it exits, which takes longer than Jest would wait.
@@ -99,7 +99,7 @@ function build() {
   // A whole tier needs the bundle, whose build includes the assets.
   const scope = args.length === 0 ? '--no-types' : '--assets-only';
   try {
-    execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', scope], {
+    execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tools', scope], {
       stdio: 'inherit',
     });
   } catch {

@@ -1,18 +1,12 @@
 // Generates what derives from the rules of `try`: their reference, and the type of their names.
-import { pathToFileURL } from 'node:url';
-import { fromRoot } from './project.mjs';
+import {
+  allRules,
+  assumptionSummaries,
+  installationRules,
+  laterPhaseRules,
+} from '../checkers/try/rules/all-rules.ts';
 
 /** @typedef {{ name: string, severity: string, summary: string, example: string, fix: string }} Rule */
-
-/**
- * @type {(url: string) => Promise<{
- *   allRules: Rule[], installationRules: Rule[], laterPhaseRules: Rule[], assumptionSummaries: Map<string, string>
- * }>}
- */
-const importRules = (url) => import(url);
-const { allRules, installationRules, laterPhaseRules, assumptionSummaries } = await importRules(
-  pathToFileURL(fromRoot('dist/checkers/try/rules/all-rules.js')).href,
-);
 
 /**
  * @param {string[]} header
@@ -23,7 +17,7 @@ const table = (header, rows) =>
     .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)
     .join('\n');
 
-/** @param {Rule[]} rules */
+/** @param {readonly Rule[]} rules */
 const rulesTable = (rules) =>
   table(
     ['Rule', 'What it finds', 'Example', 'Fix'],

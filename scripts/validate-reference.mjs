@@ -1,27 +1,16 @@
 // Generates the reference of the codes of `validate` from their catalog and their examples.
-import { pathToFileURL } from 'node:url';
-import { fromRoot } from './project.mjs';
+import { sharedMistakes } from '../checkers/shared-mistakes.ts';
+import { codeExamples } from '../checkers/validate/code-examples.ts';
+import { diagnosticCodes } from '../client/diagnostics/codes.ts';
 
 /** @typedef {import('../checkers/validate/code-examples.ts').CodeExample} CodeExample */
-
-/**
- * @type {(path: string) => Promise<{
- *   diagnosticCodes: Record<string, import('../client/diagnostics/codes.ts').CodeDescription>,
- *   codeExamples: Record<string, CodeExample>,
- *   sharedMistakes: { rule: string, code: string, summary: string }[],
- * }>}
- */
-const importBuilt = (path) => import(pathToFileURL(fromRoot(`dist/${path}.js`)).href);
-const { diagnosticCodes } = await importBuilt('client/diagnostics/codes');
-const { codeExamples } = await importBuilt('checkers/validate/code-examples');
-const { sharedMistakes } = await importBuilt('checkers/shared-mistakes');
 
 /** @param {string} code */
 const linkTo = (code) => `[\`${code}\`](#${code})`;
 
 /** @param {[string, CodeExample]} entry */
 function codeSection([code, { files, flags }]) {
-  const { summary, fix } = diagnosticCodes[code] ?? {};
+  const { summary, fix } = diagnosticCodes[/** @type {keyof typeof diagnosticCodes} */ (code)];
   const diffs = Object.entries(files).map(([name, diff]) => ` # ${name}${diff}`);
   return [
     `## ${code}`,

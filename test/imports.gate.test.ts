@@ -3,11 +3,11 @@
 import { readdirSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ImportGraph } from '../scripts/import-graph.mjs';
+import { layers } from '../scripts/project.mjs';
 
-const rootUrl = new URL('../../', import.meta.url);
+const rootUrl = new URL('../', import.meta.url);
 const root = fileURLToPath(rootUrl);
-const { layers } = await import(new URL('scripts/project.mjs', rootUrl).href);
-const { ImportGraph } = await import(new URL('scripts/import-graph.mjs', rootUrl).href);
 
 it('the source files have no import cycles', () => {
   const files: string[] = layers.flatMap((dir) =>

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { ImportGraph } from '../scripts/import-graph.mjs';
 
-const root = new URL('../../', import.meta.url);
-const { ImportGraph } = await import(new URL('scripts/import-graph.mjs', root).href);
+const root = new URL('../', import.meta.url);
 const files = readdirSync(new URL('test', root), { recursive: true, encoding: 'utf8' })
   .map((name) => `test/${name.replaceAll('\\', '/')}`)
   .filter((file) => file.endsWith('.test.ts'));

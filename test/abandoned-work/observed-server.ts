@@ -39,7 +39,7 @@ export class ObservedServer {
 
   async start(flags) {
     const options = this.memoryLimitBytes ? this.#withMemoryLimit() : this.#withFakeTime();
-    this.#child = fork(new URL('server-main.js', import.meta.url), flags, options);
+    this.#child = fork(new URL('server-main.ts', import.meta.url), flags, options);
     this.#exited = once(this.#child, 'exit');
     this.url = new URL(await this.#nextResult());
   }

@@ -47,7 +47,7 @@ it('the table has each long-running path and subresource that the server lists',
 it('the table covers each place in the source that creates a streaming Reply', () => {
   const places = [];
   for (const layer of ['apiserver/http', 'cluster', 'console', 'simulation']) {
-    const directory = new URL(`../../../${layer}/`, import.meta.url);
+    const directory = new URL(`../../${layer}/`, import.meta.url);
     for (const file of readdirSync(directory, { recursive: true })) {
       if (!file.endsWith('.ts')) continue;
       const source = readFileSync(new URL(file, directory), 'utf8');

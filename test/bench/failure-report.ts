@@ -1,5 +1,5 @@
 // Measures the size of a failure report with 10,000 requests, and the time that Chromium takes to
-// open it. Usage: npm run build && node dist/test/bench/failure-report.js
+// open it. Usage: node test/bench/failure-report.ts
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

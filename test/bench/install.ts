@@ -1,8 +1,8 @@
-// `node dist/test/bench/install.js` measures the two ways to begin with frontdesk, for HEAD and for an earlier
+// `node test/bench/install.ts` measures the two ways to begin with frontdesk, for HEAD and for an earlier
 // commit, each time with a fresh clone and an empty npm cache. The earlier commit defaults to the
 // latest release. It needs bash and an npm registry.
 //
-//   node dist/test/bench/install.js [--baseline COMMIT] [--runs COUNT] [start] [git]
+//   node test/bench/install.ts [--baseline COMMIT] [--runs COUNT] [start] [git]
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { lastRelease } from '../release/releases.ts';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Each method prepares `directory`, and returns the command that is measured in it. */
 const methods = {

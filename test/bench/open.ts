@@ -1,5 +1,5 @@
 // Measures `frontdesk open` on a snapshot of 100,000 Pods, stored as kube-apiserver stores them.
-// Usage: npm run build && node dist/test/bench/open.js [COUNT]. It reads /proc, so it needs Linux.
+// Usage: node test/bench/open.ts [COUNT]. It reads /proc, so it needs Linux.
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// `node dist/test/bench/playground.js` measures the playground in Chromium: its size, the time until the first
+// `node test/bench/playground.ts` measures the playground in Chromium: its size, the time until the first
 // apply is possible, and what an idle page costs in a visible and in a hidden tab. It needs Linux.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,7 +18,7 @@ const { values } = parseArgs({
     browser: { type: 'string', default: 'chromium' },
   },
 });
-const url = new URL('../../site/index.html', import.meta.url);
+const url = new URL('../../dist/site/index.html', import.meta.url);
 const [starts, idleMinutes] = [Number(values.starts), Number(values['idle-minutes'])];
 
 /** Drives one tab with the DevTools protocol, because Playwright keeps every page visible. */

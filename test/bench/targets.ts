@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { buildEarlier } from '../support/programs/earlier-build.ts';
 import type { Target } from './server.ts';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const mainModule = 'dist/bundle/frontdesk/main.js';
 const sibling = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -34,7 +34,7 @@ const commandFor = (flags: readonly string[]): string[] => [
 
 function frontdeskAt(directory: string, version: string, options: BuildOptions): Target {
   const { name, profileDirectory, flags: ownFlags = [] } = options;
-  const nodeFlags = profileDirectory === undefined ? [] : ['--import', sibling('profiler.js')];
+  const nodeFlags = profileDirectory === undefined ? [] : ['--import', sibling('profiler.ts')];
   const program = [...nodeFlags, join(directory, mainModule)];
   return {
     name,
@@ -102,7 +102,7 @@ export const bareServer: Target = {
   kind: 'bare',
   version: 'a bare Node.js server',
   launch(server, flags) {
-    server.spawnServer(process.execPath, [sibling('bare-server.js'), ...flags]);
+    server.spawnServer(process.execPath, [sibling('bare-server.ts'), ...flags]);
   },
 };
 

@@ -194,7 +194,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
   });
 
   it('opens a backup on its keys, with the size of each prefix', async () => {
-    const snapshot = new URL('../../../test/fixtures/real-cluster/snapshot.db.gz', import.meta.url);
+    const snapshot = new URL('../fixtures/real-cluster/snapshot.db.gz', import.meta.url);
     const backup = await openBackupProcess([fileURLToPath(snapshot), '--console']);
     try {
       await ui.page.goto(/console: (\S+)/.exec(backup.output.stdout)[1]);

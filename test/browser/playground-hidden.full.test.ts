@@ -1,4 +1,4 @@
-// The playground in a hidden tab. `node dist/test/bench/playground.js` measures its CPU time.
+// The playground in a hidden tab. `node test/bench/playground.ts` measures its CPU time.
 import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
 import { it } from './console-page.ts';
 import { usePlayground } from './playground-page.ts';

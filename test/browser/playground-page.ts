@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import type { Locator, Page } from 'playwright-core';
 import { useBrowser, type ConsolePage } from './console-page.ts';
 
-const root = new URL('../../../', import.meta.url);
+const root = new URL('../../', import.meta.url);
 export const playgroundUrl = new URL('dist/site/index.html', root).href;
 
 export const laptopSize = { width: 1366, height: 768 };

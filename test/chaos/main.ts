@@ -1,4 +1,4 @@
-// `node dist/test/chaos/main.js [--seconds=N --members=N --seed=N]` kills, pauses and partitions real processes
+// `node test/chaos/main.ts [--seconds=N --members=N --seed=N]` kills, pauses and partitions real processes
 // and hangs their disks, while clients write, read and watch. Exits with 1 on a lost write, a
 // non-linearizable history, a gap in a watch, an unexpected member exit, a hash mismatch, a wrong
 // health report, a cluster that does not recover or a duplicate Pod. With `--endurance`, the same

@@ -165,10 +165,10 @@ export class Members {
 
   #commandOf(member: number): string[] {
     if (!this.#serveFlags)
-      return [preload('hung-disk.js'), program, 'etcd', '--corrupt-check-time=1s'];
+      return [preload('hung-disk.ts'), program, 'etcd', '--corrupt-check-time=1s'];
     return [
       '--expose-gc',
-      preload('endurance/report-heap.js'),
+      preload('endurance/report-heap.ts'),
       program,
       'serve',
       `--secure-port=${this.#apiPorts[member]}`,

@@ -9,7 +9,7 @@ import { program } from '../../cli/program.ts';
 
 /** Returns the path of a file in test/cli/inputs. */
 export const input = (name: string): string =>
-  fileURLToPath(new URL(`../../../test/cli/inputs/${name}`, import.meta.url));
+  fileURLToPath(new URL(`inputs/${name}`, import.meta.url));
 
 /** Runs a client command and returns its exit code and output. */
 export async function runCli(args: readonly string[]) {

@@ -57,7 +57,7 @@ it.each([
   ['stays open after node --inspect', ['--inspect=127.0.0.1:0'], 'true'],
   ['is closed if it was opened unasked during the start', [], 'false'],
 ])('the debugger %s', (_, flags, isOpen) => {
-  const module = new URL('../../runtime/process/ignore-debug-signal.js', import.meta.url);
+  const module = new URL('../../runtime/process/ignore-debug-signal.ts', import.meta.url);
   const script = `
     const inspector = require('node:inspector');
     if (!inspector.url()) inspector.open(0);

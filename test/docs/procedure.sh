@@ -11,7 +11,7 @@ end_procedure() {
 # Starts watching-client.ts, and waits for its first write. It reads the files again for each
 # connection, so pass copies to test that old credentials still work.
 start_client() {
-  node "$ROOT/dist/test/docs/watching-client.js" "$@" &
+  node "$ROOT/test/docs/watching-client.ts" "$@" &
   client_pid=$!
   wait_for_writes 1
 }
@@ -59,7 +59,7 @@ kill_server() { stop_server "$1" KILL 2> /dev/null; }
 
 # Usage: create_runaway_objects COUNT BYTES
 # Creates ConfigMaps with the label app=runaway, and fails at the first one that is rejected.
-create_runaway_objects() { node "$ROOT/dist/test/docs/runaway-client.js" "$@"; }
+create_runaway_objects() { node "$ROOT/test/docs/runaway-client.ts" "$@"; }
 
 # Usage: pid_of TEXT
 # Prints the process ID of the server whose command line contains the text.

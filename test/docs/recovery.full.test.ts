@@ -355,7 +355,7 @@ describe('too many watches', () => {
     wait_for_servers
     start_client {b,c}/kubeconfig
     export KUBECONFIG=a/kubeconfig
-    node "$ROOT/dist/test/docs/watch-flood.js" 15000 > flood.log &
+    node "$ROOT/test/docs/watch-flood.ts" 15000 > flood.log &
     eventually grep 'refused [1-9]' flood.log
     until grep -q 'shed [1-9]' flood.log; do create_runaway_objects 1000 1; done
     has_logged 'watches were ended to free memory'

@@ -8,7 +8,7 @@ import { load } from 'js-yaml';
 import { enterRepository } from '../checkers/try/repository-files.ts';
 import { service } from '../support/objects/workloads.ts';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const action = load(readFileSync(`${root}/action.yml`, 'utf8'));
 const tryStep = action.runs.steps.find(({ id }) => id === 'try');
 

@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import { buildSync } from 'esbuild';
 import typescript from 'typescript';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const packages = join(root, 'node_modules');
 let project = '';
 

@@ -6,7 +6,7 @@ const python = process.env['KUBERNETES_PYTHON'];
 
 (obstacle === undefined ? describe : describe.skip)(`a real kubelet ${obstacle ?? ''}`, () => {
   it('joins with a bootstrap token, and serves logs, exec, attach, cp and port-forward', async () => {
-    const script = new URL('real-kubelet-streams.js', import.meta.url);
+    const script = new URL('real-kubelet-streams.ts', import.meta.url);
     const stderr = 'err\ncommand terminated with exit code 3\n';
     expect(JSON.parse(await runIsolated(script, python ? [python] : []))).toEqual({
       exec: { code: 3, stdout: 'INPUT', stderr },

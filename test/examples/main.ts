@@ -1,6 +1,6 @@
-// Implements `node dist/test/examples/main.js`. Copies each project in docs/examples, installs the packed
+// Implements `node test/examples/main.ts`. Copies each project in docs/examples, installs the packed
 // frontdesk and the project's dependencies, and runs its tests. An example whose toolchain is
-// missing is skipped, but fails in CI. `node dist/test/examples/main.js jest go` runs only the named examples.
+// missing is skipped, but fails in CI. `node test/examples/main.ts jest go` runs only the named examples.
 //
 // The examples in other languages get the standalone executable or the wheel, and no Node.js.
 import { exec } from 'node:child_process';
@@ -18,7 +18,7 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The repository root. This file runs from test/examples in the build directory. */
-const root = fileURLToPath(new URL('../../../', import.meta.url));
+const root = fileURLToPath(new URL('../../', import.meta.url));
 const defaultStepTimeoutMs = 180_000;
 
 interface Example {

@@ -1,24 +1,25 @@
+import assert from 'node:assert/strict';
 import {
   cpSync,
   existsSync,
   mkdtempSync,
   readdirSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { transformSync } from 'esbuild';
-import { fromRoot, root } from '../../scripts/project.mjs';
+import { fromRoot, root, sourceDirectories } from '../../scripts/project.mjs';
 import { connectSwitches } from './instrument.mjs';
 
 /** @typedef {{ path: string, switchCount: number }} Sandbox */
 
-const copiedNames = ['dist', 'test', 'scripts', 'package.json'];
+const copiedNames = [...sourceDirectories, 'index.ts', 'dist', 'test', 'scripts', 'package.json'];
 
 /**
- * Copies the build with the mutants in it, so that the clone can be edited during a run. The copy
+ * Copies the source with the mutants in it, so that the clone can be edited during a run. The copy
  * is deleted when the process exits.
  *
  * @param {import('./instrument.mjs').SourceFile[]} files
@@ -39,9 +40,13 @@ export function createSandbox(files, ids, switchCount) {
     else if (name !== '.git') symlinkSync(fromRoot(name), copy);
   }
   for (const { name, content } of files) {
-    const options = { loader: 'ts', format: 'esm', target: 'node26' };
-    const { code } = transformSync(connectSwitches(content, ids), options);
-    writeFileSync(join(sandbox, 'dist', name.replace(/ts$/, 'js')), code);
+    const copy = join(sandbox, name);
+    // A write through a link would change the clone.
+    assert(
+      realpathSync(copy) !== realpathSync(fromRoot(name)),
+      `${name} is not in the package's source`,
+    );
+    writeFileSync(copy, connectSwitches(content, ids));
   }
   return { path: sandbox, switchCount };
 }

@@ -1,6 +1,6 @@
 // Runs the last release's own tests of its manual and README against this build:
 //
-//   node dist/test/release/main.js [PART_OF_A_PATH ...]
+//   node test/release/main.ts [PART_OF_A_PATH ...]
 //
 // The pages, examples and tests come from the Git history, and the package that they use is
 // replaced by the current one.
@@ -19,10 +19,11 @@ import {
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { hidePrograms } from '../support/jest/hide-programs.mjs';
 import { lastRelease } from './releases.ts';
 import { upgradeSteps } from './upgrade-steps.ts';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const importFile = (directory, path) => import(pathToFileURL(join(directory, path)).href);
 
 /** These compare the release's pages with its own source, so they say nothing about this build. */
@@ -98,8 +99,6 @@ function runJest(directory, files) {
   return spawnSync(process.execPath, jest, { cwd: directory, stdio: 'inherit' }).status ?? 1;
 }
 
-// This module is not transpiled, so it is loaded from the source tree.
-const { hidePrograms } = await importFile(root, 'test/support/jest/hide-programs.mjs');
 hidePrograms();
 
 const directory = realpathSync(mkdtempSync(join(tmpdir(), 'frontdesk-release-')));

@@ -1,8 +1,6 @@
 import { renameSync } from 'node:fs';
+import { findAffectedTests } from '../../scripts/affected-tests.mjs';
 import { commit, enterRepository, writeFiles } from '../checkers/try/cases/test-repository.ts';
-
-const script = new URL('../../../scripts/affected-tests.mjs', import.meta.url);
-const { findAffectedTests } = await import(script.href);
 
 const files = {
   'store/wal.ts': 'export const sync = 1;',

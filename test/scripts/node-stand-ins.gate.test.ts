@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { build, stop } from 'esbuild';
+import { nodeStandIns } from '../../scripts/node-stand-ins.mjs';
 
-const repository = new URL('../../../', import.meta.url);
-const { nodeStandIns } = await import(new URL('scripts/node-stand-ins.mjs', repository).href);
+const repository = new URL('../../', import.meta.url);
 
 /** Bundles a module of the controllers as if it had this content. */
 const bundle = (contents: string) =>

@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { copyFile, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { sourceDirectories } from '../../scripts/project.mjs';
 import { onTestFinished } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 
-const repository = new URL('../../../', import.meta.url);
-const { sourceDirectories } = await import(new URL('scripts/project.mjs', repository).href);
+const repository = new URL('../../', import.meta.url);
 
 it('--watch runs again each time an editor saves a file by replacing it', async () => {
   const root = await mkdtemp(join(tmpdir(), 'frontdesk-'));

@@ -5,7 +5,7 @@ import { eventsOf, simulatedCluster } from '../support/servers/reconcile.ts';
 import { podTemplate } from '../support/objects/workloads.ts';
 
 const cluster = simulatedCluster();
-const inputs = new URL('../../../test/simulation/inputs/', import.meta.url);
+const inputs = new URL('inputs/', import.meta.url);
 const get = (object) => cluster.client().get(object);
 const list = async (kind, apiVersion = 'v1') =>
   (await cluster.client().list({ apiVersion, kind, namespace: 'default' })).items;

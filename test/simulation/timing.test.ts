@@ -5,7 +5,7 @@ import { start } from '../support/servers/cluster-in-process.ts';
 import { frozenClock } from '../support/clocks/frozen-clock.ts';
 
 async function startWith(file, options = {}) {
-  const url = `../../../test/simulation/inputs/${file}.yaml`;
+  const url = `inputs/${file}.yaml`;
   const objects = fileURLToPath(new URL(url, import.meta.url));
   const cluster = await start({ simulatedNodes: 1, clock: frozenClock(), objects, ...options });
   const pods = { apiVersion: 'v1', kind: 'Pod', namespace: 'default' };

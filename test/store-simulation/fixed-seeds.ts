@@ -16,7 +16,7 @@ export async function runFixedSeeds(first: number): Promise<void> {
     if (result.failure) {
       throw new Error(
         `seed ${seed}: ${result.failure.message}\n` +
-          `again: node dist/test/store-simulation/soak.js --short --trace --seed ${seed}`,
+          `again: node test/store-simulation/soak.ts --short --trace --seed ${seed}`,
       );
     }
     expect({ seed, search: result.searchOutcome }).toEqual({ seed, search: 'linearizable' });

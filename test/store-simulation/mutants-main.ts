@@ -1,6 +1,6 @@
 // Runs each mutant until a checker catches it, and exits with 1 if any survives. A failure counts as
 // a catch only if the unmutated store passes the same run.
-// Usage: node dist/test/store-simulation/mutants-main.js [--runs=N] [--only=text]
+// Usage: node test/store-simulation/mutants-main.ts [--runs=N] [--only=text]
 import { parseArgs } from 'node:util';
 import { mutants } from './mutants.ts';
 import type { Mutant } from './mutants/patch.ts';

@@ -1,6 +1,6 @@
 // Runs simulations with new seeds indefinitely. At the first failure it prints the command that
 // reproduces it and exits with 1.
-// Usage: node dist/test/store-simulation/soak.js [--seconds=N] [--seed=N] [--runs=N] [--trace]
+// Usage: node test/store-simulation/soak.ts [--seconds=N] [--seed=N] [--runs=N] [--trace]
 import { parseArgs } from 'node:util';
 import { longRun, runSimulation, shortRun, type RunResult } from './run.ts';
 import { conditions, runLastingCondition } from './lasting-conditions.ts';
@@ -63,7 +63,7 @@ function fail({ seed, failure, lastLines, virtualMs }: RunResult): never {
   console.error(failure?.stack ?? '');
   console.error(`seed ${seed} fails after ${virtualMs.toFixed(0)} ms of cluster time`);
   const flags = values.short ? ' --short' : '';
-  console.error(`again: node dist/test/store-simulation/soak.js --seed ${seed}${flags} [--trace]`);
+  console.error(`again: node test/store-simulation/soak.ts --seed ${seed}${flags} [--trace]`);
   process.exit(1);
 }
 

@@ -1,6 +1,6 @@
 // The crash test loop: a child process writes and is killed with SIGKILL after a number of
 // acknowledgements, then its data directory is compared with what was acknowledged. Used by
-// crash.gate.test.ts (a few rounds) and `node dist/test/store/crash-stress.js`.
+// crash.gate.test.ts (a few rounds) and `node test/store/crash-stress.ts`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -14,7 +14,7 @@ export interface Acknowledged {
   kills: number;
 }
 
-const writer = fileURLToPath(new URL('./crash-writer.js', import.meta.url));
+const writer = fileURLToPath(new URL('crash-writer.ts', import.meta.url));
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const text = (value: Uint8Array): string => Buffer.from(value).toString().trimEnd();
 

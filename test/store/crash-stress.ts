@@ -1,4 +1,4 @@
-// `node dist/test/store/crash-stress.js` runs the crash loop for ROUNDS kills (default 60) on one data directory. On data
+// `node test/store/crash-stress.ts` runs the crash loop for ROUNDS kills (default 60) on one data directory. On data
 // loss it prints the seed, keeps the directory and exits.
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';

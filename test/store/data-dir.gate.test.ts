@@ -10,7 +10,7 @@ import { lockDataDir, ensureDirectory } from '../../store/data-dir.ts';
 import { lockDirectory } from '../../store/data-dir-lock.ts';
 import { itNeeding } from '../support/needing.ts';
 
-const holderPath = fileURLToPath(new URL('./lock-holder.js', import.meta.url));
+const holderPath = fileURLToPath(new URL('lock-holder.ts', import.meta.url));
 
 describe('the data directory lock', () => {
   let dir: string;

@@ -17,7 +17,7 @@ import { changeText } from './backend/change-file.ts';
 import { put, TestNodes, valueOf } from './member/test-nodes.ts';
 import { forceRecover } from './recovery/force-recover.ts';
 
-const programPath = fileURLToPath(new URL('./killed-operation.js', import.meta.url));
+const programPath = fileURLToPath(new URL('killed-operation.ts', import.meta.url));
 const names = ['a', 'b', 'c'];
 const timeoutMs = 600_000;
 

@@ -1,9 +1,4 @@
-// The entry point that tests start. The bundle is preferred because users run it and it starts
-// twice as fast. A build in a separate directory has only the unbundled modules.
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { bundlePath } from '../../apiserver/paths.ts';
 
-const bundle = fileURLToPath(new URL('../../bundle/commonjs/main.js', import.meta.url));
-const modules = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
-
-export const program = existsSync(bundle) ? bundle : modules;
+/** Tests start the bundle, because users run it and it starts faster than the source. */
+export const program = bundlePath('commonjs/main.js');

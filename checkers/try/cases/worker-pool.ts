@@ -2,7 +2,7 @@
 // process runs many cases, one after another, so that V8 compiles the server only once.
 import { fork, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
+import { bundlePath } from '../../../apiserver/paths.ts';
 import type { CaseSettings } from '../input/options.ts';
 import type { Reading } from '../../repository/files/readings.ts';
 import { reportOfRefusal } from '../report/build-report.ts';
@@ -32,9 +32,7 @@ class Worker {
   readonly #child: ChildProcess;
 
   constructor(onErrorLine: (line: string) => void) {
-    // The build also writes a file of this name beside the bundle (scripts/build-cjs.mjs).
-    const script = fileURLToPath(new URL('case-worker.js', import.meta.url));
-    const child = fork(script, {
+    const child = fork(bundlePath('commonjs/case-worker.js'), {
       // The child must not inherit this process's Node.js flags, such as --inspect.
       execArgv: [],
       // Jest gives its tests a copy of the environment, which fork() does not use by default.

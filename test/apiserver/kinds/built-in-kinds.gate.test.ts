@@ -83,7 +83,7 @@ describe('fields that validators read', () => {
     'VolumeMount.devicePath',
   ];
 
-  const file = new URL('../../../../schemas/kubernetes-types.json', import.meta.url);
+  const file = new URL('../../../schemas/kubernetes-types.json', import.meta.url);
   const { definitions } = JSON.parse(readFileSync(file, 'utf8')) as {
     definitions: Record<string, SchemaNode>;
   };

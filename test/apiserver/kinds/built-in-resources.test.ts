@@ -13,7 +13,7 @@ const findResource = (name: string, version = 'v1'): Resource => {
   return found;
 };
 const schemaFile = (name: string): unknown =>
-  JSON.parse(readFileSync(new URL(`../../../../schemas/${name}`, import.meta.url), 'utf8'));
+  JSON.parse(readFileSync(new URL(`../../../schemas/${name}`, import.meta.url), 'utf8'));
 
 describe('built-in resources', () => {
   it('serves every GA resource and nothing else', () => {

@@ -4,7 +4,7 @@ import { TestServer } from '../../support/servers/running-server.ts';
 import { cases } from './cases.ts';
 import { observe } from './observe.ts';
 
-const answersFile = new URL('../../../../test/apiserver/releases/answers.json', import.meta.url);
+const answersFile = new URL('answers.json', import.meta.url);
 const answers = JSON.parse(readFileSync(answersFile, 'utf8'));
 
 describe.each(['1.34', '1.35', '1.36'])('as Kubernetes %s', (release) => {

@@ -5,10 +5,7 @@ import { freePorts } from '../../support/network/free-ports.ts';
 import { TestServer } from '../../support/servers/running-server.ts';
 import { until } from '../../support/until.ts';
 
-const file = new URL(
-  '../../../../test/apiserver/releases/stored-by-31766d5b.json',
-  import.meta.url,
-);
+const file = new URL('stored-by-31766d5b.json', import.meta.url);
 const stored = JSON.parse(readFileSync(file, 'utf8'));
 const base64 = (text) => Buffer.from(text).toString('base64');
 

@@ -42,7 +42,7 @@ export const fanOut: Case = {
       watcherCount,
       writesByRun: phases.flatMap(({ writeCount, runCount }) => Array(runCount).fill(writeCount)),
     };
-    const watchers = new Worker(new URL('../fan-out-watchers.js', import.meta.url), { workerData });
+    const watchers = new Worker(new URL('../fan-out-watchers.ts', import.meta.url), { workerData });
     await once(watchers, 'message');
     const writer = new Http2Client(endpoint);
     const path = `${paths.configMaps}/shared`;

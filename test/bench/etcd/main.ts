@@ -1,4 +1,4 @@
-// `node --expose-gc dist/test/bench/etcd/main.js` alternates between frontdesk's store and a real etcd, with the same client
+// `node --expose-gc test/bench/etcd/main.ts` alternates between frontdesk's store and a real etcd, with the same client
 // on the same machine, and then benchmarks the embedded store. Compare the ratios, because absolute
 // numbers depend on the machine. This is not a test.
 import { spawn } from 'node:child_process';

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { program } from '../../support/program.ts';
 
-export const root = fileURLToPath(new URL('../../../../', import.meta.url));
+export const root = fileURLToPath(new URL('../../../', import.meta.url));
 export const inputs = `${root}test/checkers/test-controller/inputs`;
 
 export function startSweep(args, env = {}) {

@@ -6,8 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished } from '../../support/cleanup.ts';
 import { runCli } from '../../cli/in-process.ts';
 
-export const fixture = (path: string): string =>
-  fileURLToPath(new URL(`../../../../test/checkers/try/${path}`, import.meta.url));
+export const fixture = (path: string): string => fileURLToPath(new URL(`${path}`, import.meta.url));
 
 /** Writes each list of objects as one file, and returns the directory. */
 export function writeFiles(files: Record<string, object[]>): string {

@@ -14,7 +14,7 @@ const validate = (...args) => runCli(['validate', ...args]);
 
 describe('.frontdesk.yaml', () => {
   it('has a setting for each option that does not choose the inputs or permit a download', () => {
-    const schemaUrl = new URL('../../../../schemas/config.schema.json', import.meta.url);
+    const schemaUrl = new URL('../../../schemas/config.schema.json', import.meta.url);
     const { properties } = JSON.parse(readFileSync(schemaUrl, 'utf8')).properties.validate;
     const downloads = ['download', 'downloadFrom', 'chartCache', 'source'];
     expect(

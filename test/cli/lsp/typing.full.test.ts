@@ -6,7 +6,7 @@ import { inputNames, readInput } from '../../client/diagnostics/inputs.ts';
 import { useFiles } from '../../support/use-files.ts';
 import { describeShown, describeValidated, Editor, uriOf } from './editor.ts';
 
-const examples = new URL('../../../../manifests/examples/', import.meta.url);
+const examples = new URL('../../../manifests/examples/', import.meta.url);
 const manifests = readdirSync(examples, { recursive: true })
   .filter((name) => name.endsWith('.yaml'))
   .sort()

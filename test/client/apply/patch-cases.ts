@@ -3,10 +3,7 @@
 import { configMap, pod } from '../../support/objects/objects.ts';
 import { widget } from '../../support/objects/owners.ts';
 
-export const recordingFile = new URL(
-  '../../../../test/client/apply/kubectl-patches.json',
-  import.meta.url,
-);
+export const recordingFile = new URL('kubectl-patches.json', import.meta.url);
 
 const labels = { app: 'web' };
 const deployment = (spec, podSpec = {}) => ({

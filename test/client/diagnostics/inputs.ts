@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { checkFile } from '../../../client/diagnostics/check-file.ts';
 import { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
 
-export const inputsDir = new URL('../../../../test/client/diagnostics/inputs/', import.meta.url);
+export const inputsDir = new URL('inputs/', import.meta.url);
 export const inputNames = readdirSync(inputsDir).filter((name) => !name.endsWith('.txt'));
 export const readInput = (name) => readFileSync(new URL(name, inputsDir), 'utf8');
 

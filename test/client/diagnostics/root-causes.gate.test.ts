@@ -5,7 +5,7 @@ import { checkFile } from '../../../client/diagnostics/check-file.ts';
 import { KindCatalog } from '../../../client/diagnostics/kind-catalog.ts';
 import { findPaths, isError, memberAt, parentOf } from '../../../client/diagnostics/problem.ts';
 
-const objectsDir = new URL('../../../../test/differential/fields/objects/', import.meta.url);
+const objectsDir = new URL('../../differential/fields/objects/', import.meta.url);
 const catalog = new KindCatalog();
 
 const errorsOf = (object, completeness) =>

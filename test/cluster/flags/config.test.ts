@@ -240,7 +240,7 @@ describe('server flags', () => {
   });
 
   it('recognize every stable API version in --runtime-config', async () => {
-    const file = new URL('../../../../schemas/resources.json', import.meta.url);
+    const file = new URL('../../../schemas/resources.json', import.meta.url);
     // Safe because the file is part of this repository.
     const rows = JSON.parse(await readFile(file, 'utf8')) as { group?: string; version: string }[];
     const versions = rows.map(({ group, version }) => (group ? `${group}/${version}` : version));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { flags } from '../../../cluster/flags/server-flags.ts';
 
-const testDirectory = fileURLToPath(new URL('../../../../test', import.meta.url));
+const testDirectory = fileURLToPath(new URL('../..', import.meta.url));
 
 it('every server flag appears in a test as --flag-name or as the option flagName', () => {
   const code = readdirSync(testDirectory, { recursive: true, encoding: 'utf8' })

@@ -12,7 +12,7 @@ it.each([1, 2, 3])('a link restores the members and messages of random list %i',
 });
 
 // Release 0.10.0 made these links, and showed these states for them.
-const releasedLinks = new URL('../../../../test/console/lab/links-0.10.0.json', import.meta.url);
+const releasedLinks = new URL('links-0.10.0.json', import.meta.url);
 
 it('each link of release 0.10.0 opens the state that it opened there', () => {
   const states: Record<string, string[]> = JSON.parse(readFileSync(releasedLinks, 'utf8'));

@@ -1,5 +1,5 @@
 // Runs seeded learners in a child process, which frees the stores of the killed members at its end.
-// To repeat a run: node dist/test/console/lessons/run-learners.js LESSON:SEED...
+// To repeat a run: node test/console/lessons/run-learners.ts LESSON:SEED...
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

@@ -17,7 +17,7 @@ const pollMs = 200;
 
 const scenarios = [];
 for (const file of readdirSync(new URL('scenarios', import.meta.url)))
-  if (file.endsWith('.js')) scenarios.push(...(await import(`./scenarios/${file}`)).scenarios);
+  scenarios.push(...(await import(`./scenarios/${file}`)).scenarios);
 
 let clusters;
 let ready;

@@ -7,7 +7,7 @@ import { until } from '../../support/until.ts';
 import { baseObjects, podSpec } from './base-objects.ts';
 import { linkSchemas } from './schema.ts';
 
-const objectsDir = new URL('../../../../test/differential/fields/objects/', import.meta.url);
+const objectsDir = new URL('objects/', import.meta.url);
 
 /** The API server's own controllers give these kinds a condition soon after their creation. */
 const kindsWithConditions = ['CustomResourceDefinition', 'APIService', 'FlowSchema'];

@@ -8,7 +8,7 @@ import { realNode } from '../../support/programs/real-kubelet.ts';
 import { observe } from './observe.ts';
 import { fixtures, scenarios } from './scenarios.ts';
 
-const path = new URL('../../../../test/differential/kubelet/recording.json', import.meta.url);
+const path = new URL('recording.json', import.meta.url);
 const recording = JSON.parse(readFileSync(path, 'utf8'));
 
 /** Runs all scenarios at once. The clock stands still between steps, so load has no effect. */

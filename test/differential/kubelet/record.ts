@@ -1,7 +1,7 @@
 // Runs the scenarios on a real kubelet in new namespaces, and writes recording.json. It needs root,
 // and takes about five minutes on an idle machine. With names, it replaces only those scenarios.
 //
-//   KUBE_BIN_DIR=/path/to/bin node dist/test/differential/kubelet/record.js [NAME...]
+//   KUBE_BIN_DIR=/path/to/bin node test/differential/kubelet/record.ts [NAME...]
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../../cluster/index.ts';
@@ -40,7 +40,7 @@ if (args[0] === '--isolated') process.stdout.write(JSON.stringify(await record(a
 else {
   const output = await runIsolated(new URL(import.meta.url), ['--isolated', ...args]);
   const { source, pods } = JSON.parse(output);
-  const path = new URL('../../../../test/differential/kubelet/recording.json', import.meta.url);
+  const path = new URL('recording.json', import.meta.url);
   const kept = args.length === 0 ? {} : JSON.parse(readFileSync(path, 'utf8')).pods;
   writeFileSync(path, JSON.stringify({ source, pods: { ...kept, ...Object.fromEntries(pods) } }));
   process.stdout.write(`${pods.length} Pods recorded. Run npm run format.\n`);

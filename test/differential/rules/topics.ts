@@ -4,7 +4,7 @@ import { load } from 'js-yaml';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import { clone } from '../fields/values.ts';
 
-export const directory = new URL('../../../../test/differential/rules/', import.meta.url);
+export const directory = new URL('./', import.meta.url);
 
 export const topicFiles = readdirSync(new URL('topics/', directory)).map((file) =>
   file.replace('.yaml', ''),

@@ -32,7 +32,7 @@ const listPeerUrls = async (machine) =>
 const killAll = (machines) => Promise.all(machines.map(({ server }) => server.stop('SIGKILL')));
 
 function startWriter(hub, [a]) {
-  const script = fileURLToPath(new URL('secret-writer.js', import.meta.url));
+  const script = fileURLToPath(new URL('secret-writer.ts', import.meta.url));
   const job = hub.spawn(process.execPath, script, balancerUrl, a.pathOf('pki'), password);
   return {
     /** This also gives HAProxy the time to notice a member that has returned. */

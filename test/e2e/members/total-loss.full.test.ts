@@ -56,7 +56,7 @@ async function createCredentials(hub, a) {
 /** The client keeps writing, and caches the objects as a controller does. */
 function startController(hub) {
   hub.env.STATE = hub.directory;
-  const script = fileURLToPath(new URL('../../docs/watching-client.js', import.meta.url));
+  const script = fileURLToPath(new URL('../../docs/watching-client.ts', import.meta.url));
   const job = hub.spawn(process.execPath, script, 'admin');
   const log = pathOn(hub, 'acknowledged');
   const countWrites = () => (fs.existsSync(log) ? read(log).split('\n').length - 1 : 0);

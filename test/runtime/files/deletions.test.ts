@@ -2,10 +2,10 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { layers } from '../../../scripts/project.mjs';
 
-const rootUrl = new URL('../../../../', import.meta.url);
+const rootUrl = new URL('../../../', import.meta.url);
 const root = fileURLToPath(rootUrl);
-const { layers } = await import(new URL('scripts/project.mjs', rootUrl).href);
 const read = (path) => readFileSync(join(root, path), 'utf8');
 
 const systemCall =

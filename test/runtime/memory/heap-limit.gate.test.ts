@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { totalmem } from 'node:os';
 
-const moduleUrl = new URL('../../../runtime/memory/heap-limit.js', import.meta.url);
+const moduleUrl = new URL('../../../runtime/memory/heap-limit.ts', import.meta.url);
 const program = `console.log((await import('${moduleUrl.href}')).readHeapLimitBytes() / 2 ** 20)`;
 
 function limitMibWith(flags: string, NODE_OPTIONS = ''): number {

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 
-const urlOf = (name: string) => new URL(`../../../runtime/${name}.js`, import.meta.url).href;
+const urlOf = (name: string) => new URL(`../../../runtime/${name}.ts`, import.meta.url).href;
 
 // The program has its own process, because it changes V8's flags.
 function run(statements: string): string {

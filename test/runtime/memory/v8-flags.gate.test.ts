@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { testServerFlags } from '../../../runtime/memory/v8-flags.ts';
 
-const moduleUrl = new URL('../../../runtime/memory/v8-flags.js', import.meta.url);
+const moduleUrl = new URL('../../../runtime/memory/v8-flags.ts', import.meta.url);
 
 // The flags change every few milliseconds, so they also change in the middle of collections. V8
 // reports a flag that it does not know on stderr.

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { getPriority } from 'node:os';
 
-const moduleUrl = new URL('../../../runtime/memory/v8-thread-priority.js', import.meta.url);
+const moduleUrl = new URL('../../../runtime/memory/v8-thread-priority.ts', import.meta.url);
 
 // The second call must not lower the priority further.
 const program = `

@@ -43,7 +43,7 @@ it('uses the cache on the second run', () => {
 });
 
 it('keeps the cache of an earlier run if a V8 flag has changed since the start', () => {
-  const module = new URL('../../../runtime/process/v8-code-cache.js', import.meta.url).href;
+  const module = new URL('../../../runtime/process/v8-code-cache.ts', import.meta.url).href;
   const runWith = (statement: string): string => {
     const run = `const { runScript } = await import(process.argv[1]);
       const { saveCache, extendCache } = runScript(...process.argv.slice(2));
@@ -66,7 +66,7 @@ it('adds the code of a later run only if that run did twice as much work', async
   );
   const cacheBytesAfter = async (name: string, workMs: number): Promise<number> => {
     // Use a child process, because V8 shares the compiled functions of a script within a process.
-    const module = new URL('../../../runtime/process/v8-code-cache.js', import.meta.url).href;
+    const module = new URL('../../../runtime/process/v8-code-cache.ts', import.meta.url).href;
     const run = `const { runScript } = await import(process.argv[1]);
       const { exports, extendCache } = runScript(...process.argv.slice(2));
       exports.${name}();
@@ -81,7 +81,7 @@ it('adds the code of a later run only if that run did twice as much work', async
 
 it('keeps the cache and records the work of a run whose code V8 has discarded', async () => {
   const runAndExtend = (body: string, workMs: number): string => {
-    const module = new URL('../../../runtime/process/v8-code-cache.js', import.meta.url).href;
+    const module = new URL('../../../runtime/process/v8-code-cache.ts', import.meta.url).href;
     const run = `const { runScript } = await import(process.argv[1]);
       const { Script } = await import('node:vm');
       const { createCachedData } = Script.prototype;
@@ -107,7 +107,7 @@ it('keeps the cache and records the work of a run whose code V8 has discarded', 
 });
 
 it('saves no first cache after V8 has discarded the code of the start', () => {
-  const module = new URL('../../../runtime/process/v8-code-cache.js', import.meta.url).href;
+  const module = new URL('../../../runtime/process/v8-code-cache.ts', import.meta.url).href;
   const savesAfter = (collections: number): boolean => {
     const run = `const { runScript } = await import(process.argv[1]);
       const { saveCache } = runScript(...process.argv.slice(2));
@@ -145,7 +145,7 @@ it('ignores a cache file that other users can write', async () => {
 it('does not block if the cache file is a FIFO', async () => {
   await mkdir(join(folder, 'compiled'));
   execFileSync('mkfifo', [cachePath]);
-  const module = new URL('../../../runtime/process/v8-code-cache.js', import.meta.url).href;
+  const module = new URL('../../../runtime/process/v8-code-cache.ts', import.meta.url).href;
   const run = `const { runScript } = await import(process.argv[1]);
     console.log('%d', runScript(...process.argv.slice(2)).exports.sum(2, 3));`;
   // Use a child process, because a blocking read would hang the test process.

@@ -37,7 +37,7 @@ const script = `
 `;
 
 async function runWithSpare(mebibytes: number): Promise<string> {
-  const module = new URL('../../../store/backend/lmdb-backend.js', import.meta.url).href;
+  const module = new URL('../../../store/backend/lmdb-backend.ts', import.meta.url).href;
   const args = ['--input-type=module', '-e', script, module, join(dir, `${mebibytes}`)];
   // Each malloc arena reserves 64 MiB, which would make the remaining space unpredictable.
   const env = { ...process.env, MALLOC_ARENA_MAX: '1' };

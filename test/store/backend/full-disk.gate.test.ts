@@ -32,7 +32,7 @@ const script = `
 `;
 
 it('a commit on a full disk rejects without causing an unhandled rejection', async () => {
-  const module = new URL('../../../store/backend/lmdb-backend.js', import.meta.url).href;
+  const module = new URL('../../../store/backend/lmdb-backend.ts', import.meta.url).href;
   const shell = `ulimit -f ${maxFileBlocks}; exec "$0" --input-type=module -e "$1" "$2" "$3"`;
   const { stdout } = await promisify(execFile)('sh', [
     ...['-c', shell, process.execPath],

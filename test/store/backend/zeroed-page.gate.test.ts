@@ -29,7 +29,7 @@ const script = `
 `;
 
 it('a zeroed page under an open backend fails verify, and is recorded', async () => {
-  const module = new URL('../../../store/backend/lmdb-backend.js', import.meta.url).href;
+  const module = new URL('../../../store/backend/lmdb-backend.ts', import.meta.url).href;
   const args = ['--input-type=module', '-e', script, module];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   const damaged = expect.stringContaining('db is damaged: ');

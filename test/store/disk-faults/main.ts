@@ -1,6 +1,6 @@
 // Runs the sweeps of power cuts and of damage, and prints the count of each outcome.
 //
-//   node dist/test/store/disk-faults/main.js [--cuts=500] [--damages=1000] [--seed=N] [--only=REGEXP] [--etcd=PATH]
+//   node test/store/disk-faults/main.ts [--cuts=500] [--damages=1000] [--seed=N] [--only=REGEXP] [--etcd=PATH]
 //
 // --only selects scenarios by name. --etcd damages the directories of that etcd, for comparison.
 import { randomInt } from 'node:crypto';

@@ -6,7 +6,7 @@ import { messageType, methodType, untypedMessage } from '../../../store/etcd-ser
 import { encodeChunked } from '../../../store/etcd-server/chunked-encoder.ts';
 import { schema, type ProtoFieldDescriptor } from '../../../store/etcd-server/schema.ts';
 
-const file = new URL('../../../../schemas/etcd/rpc.json', import.meta.url);
+const file = new URL('../../../schemas/etcd/rpc.json', import.meta.url);
 const root = protobuf.Root.fromJSON(
   // Safe because the file is in protobufjs's JSON format.
   JSON.parse(readFileSync(file, 'utf8')) as protobuf.INamespace,

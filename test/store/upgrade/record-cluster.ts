@@ -1,6 +1,6 @@
 // Records the data directories of three members from a built checkout of a release:
 //
-//   node dist/test/store/upgrade/record-cluster.js CHECKOUT COMMIT
+//   node test/store/upgrade/record-cluster.ts CHECKOUT COMMIT
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

@@ -1,7 +1,7 @@
 // Records the data directory of a release from a built checkout of it:
 //
 //   unshare -un sh -c 'hostname localhost; ip link set lo up;
-//     node dist/test/store/upgrade/record.js CHECKOUT COMMIT'
+//     node test/store/upgrade/record.ts CHECKOUT COMMIT'
 //
 // The namespaces keep the machine's name and addresses out of the certificates and the store. The
 // keys in the data directory are generated for the fixture and protect nothing.

@@ -9,8 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { ApiClient } from '../../support/clients/api-client.ts';
 import { freePorts } from '../../support/network/free-ports.ts';
 
-export const fixturePath = (name) =>
-  fileURLToPath(new URL(`../../../../test/store/upgrade/${name}`, import.meta.url));
+export const fixturePath = (name) => fileURLToPath(new URL(`${name}`, import.meta.url));
 
 export function archiveFixture(name, directory, paths) {
   const flags = ['--owner=0', '--group=0', '--numeric-owner', '--exclude=lock-*'];

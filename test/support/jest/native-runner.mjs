@@ -3,14 +3,13 @@
 // which takes longer than most tests do. Here the files of a worker share modules and optimized
 // code. Timeouts, hooks, reporters and the handling of uncaught errors are still Jest's own.
 import { createRequire } from 'node:module';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ModernFakeTimers } from '@jest/fake-timers';
 import * as fc from 'fast-check';
 import runWithCircus from 'jest-circus/runner';
 import { ModuleMocker } from 'jest-mock';
-import { runCleanups } from '../../../dist/test/support/cleanup.js';
-import { fromRoot, root } from '../../../scripts/project.mjs';
+import { runCleanups } from '../cleanup.ts';
 import { holdOutput } from './hold-output.mjs';
 import { requireAssertions } from './require-assertions.mjs';
 import { skipAfterTimeout } from './skip-after-timeout.mjs';
@@ -27,14 +26,11 @@ const { getState, resetState } = require('jest-circus');
 const eventHandlers = globalThis[Symbol.for('EVENT_HANDLERS')];
 const builtInHandlerCount = eventHandlers.length;
 
-const transpiledPathOf = (path) =>
-  path.endsWith('.ts') ? fromRoot('dist', relative(root, path).replace(/ts$/, 'js')) : path;
-
 const importCounts = new Map();
 
 /** Mutation testing repeats a file, which Node.js evaluates again only under a new URL. */
 function importTestFile(path) {
-  const url = pathToFileURL(transpiledPathOf(path));
+  const url = pathToFileURL(path);
   const count = importCounts.get(path) ?? 0;
   importCounts.set(path, count + 1);
   if (count > 0) url.search = String(count);

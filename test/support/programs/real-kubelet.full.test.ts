@@ -2,7 +2,7 @@ import { runIsolated, whyNoRealKubelet } from './real-kubelet.ts';
 
 (whyNoRealKubelet() === undefined ? describe : describe.skip)('a real kubelet', () => {
   it('registers with frontdesk and runs a Pod', async () => {
-    const output = await runIsolated(new URL('real-kubelet-example.js', import.meta.url));
+    const output = await runIsolated(new URL('real-kubelet-example.ts', import.meta.url));
     expect(JSON.parse(output)).toMatchObject({
       phase: 'Failed',
       podIP: '192.0.2.1',

@@ -9,7 +9,7 @@ import { encodeRevisionKey } from '../../../store/state/mvcc/revision.ts';
 import { encodeKeyValue } from '../../../store/state/codec.ts';
 
 const fixture = (name: string): string =>
-  fileURLToPath(new URL(`../../../../test/fixtures/real-cluster/${name}`, import.meta.url));
+  fileURLToPath(new URL(`../../fixtures/real-cluster/${name}`, import.meta.url));
 
 /**
  * Recorded from kube-apiserver and kube-controller-manager 1.34.3 on etcd 3.4, with objects of

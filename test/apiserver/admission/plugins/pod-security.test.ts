@@ -11,7 +11,7 @@ import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.
 import { runToCompletion } from '../../../../apiserver/apimachinery/incremental.ts';
 import { testCluster } from '../../../../cluster/testing/index.ts';
 
-const file = new URL('../../../../../test/apiserver/admission/pod-security.json', import.meta.url);
+const file = new URL('../pod-security.json', import.meta.url);
 const { specs, answers } = JSON.parse(readFileSync(file, 'utf8')) as {
   specs: Record<string, JsonObject>;
   answers: Record<string, Record<string, string>>;

@@ -10,7 +10,7 @@ import { keywordErrors } from '../../../../apiserver/schema/structural/structura
 import { structuralErrors } from '../../../../apiserver/schema/structural/structural.ts';
 import { crd, specOf } from '../../../controllers/crd-fixture.ts';
 
-const recorded = new URL('../../../../../test/apiserver/crd/schema-answers.txt', import.meta.url);
+const recorded = new URL('../schema-answers.txt', import.meta.url);
 const root = 'spec.validation.openAPIV3Schema';
 
 /** Validates a case such as `a {"type":"array"}`. Returns it with one more line for each error. */

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-const program = fileURLToPath(new URL('./http2-left.js', import.meta.url));
+const program = fileURLToPath(new URL('http2-left.ts', import.meta.url));
 
 it('does not hang when the client disconnects as the response begins', async () => {
   const limits = { timeout: 20_000, killSignal: 'SIGKILL' } as const;

@@ -6,7 +6,7 @@ import { createNamespace } from '../../../differential/rules/histories/admission
 import { crd, crdVersion } from '../../../support/objects/objects.ts';
 import { observeStep } from './observe-step.ts';
 
-const directory = new URL('../../../../../test/apiserver/rest/scripts/', import.meta.url);
+const directory = new URL('./', import.meta.url);
 
 const product = (lists) =>
   lists.reduce((rows, list) => rows.flatMap((row) => list.map((item) => [...row, item])), [[]]);

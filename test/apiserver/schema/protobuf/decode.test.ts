@@ -391,7 +391,7 @@ describe('zero values', () => {
 
   describe('the table of protobuf messages', () => {
     const table = JSON.parse(
-      readFileSync(new URL('../../../../../schemas/protobuf.json', import.meta.url), 'utf8'),
+      readFileSync(new URL('../../../../schemas/protobuf.json', import.meta.url), 'utf8'),
     ) as Readonly<Record<string, MessageFields>>; // Safe because the file is part of this repository.
 
     it('describes every message that it names', () => {

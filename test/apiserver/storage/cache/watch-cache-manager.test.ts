@@ -30,9 +30,11 @@ const everything: ListQuery = { version: { type: 'fresh' }, limit: 0, continueTo
 /** Wraps a store so that its watch can be interrupted, like a lost connection to a remote store. */
 class InterruptibleStore {
   cut = new AbortController();
+  inner: KeyValueStore;
   readonly store: KeyValueStore;
 
-  constructor(public inner: KeyValueStore) {
+  constructor(inner: KeyValueStore) {
+    this.inner = inner;
     this.store = {
       range: (query) => this.inner.range(query),
       txn: (txn) => this.inner.txn(txn),

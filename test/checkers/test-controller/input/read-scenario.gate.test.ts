@@ -10,10 +10,7 @@ import { runCli } from '../../../cli/in-process.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-scenario-'));
 afterAll(() => rmSync(directory, { recursive: true }));
-const input = (name) =>
-  fileURLToPath(
-    new URL(`../../../../../test/checkers/test-controller/inputs/${name}`, import.meta.url),
-  );
+const input = (name) => fileURLToPath(new URL(`../inputs/${name}`, import.meta.url));
 
 function write(content) {
   const path = join(directory, 'scenario.yaml');

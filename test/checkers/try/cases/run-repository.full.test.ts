@@ -148,7 +148,7 @@ function readHelmCalls(): { pid: number; chartPath: string }[] {
 }
 
 describe('an interruption of several cases', () => {
-  const main = fileURLToPath(new URL('../../../../cli/main.js', import.meta.url));
+  const main = fileURLToPath(new URL('../../../../cli/main.ts', import.meta.url));
 
   it.each([
     ['Ctrl-C', (pid: number) => process.kill(-pid, 'SIGINT'), 130],

@@ -1,7 +1,7 @@
 // Sends the objects of cases.ts to real API servers, and writes their answers to answers.json, and
 // their discovery and stored objects to served.json:
 //
-//   npm run build && node dist/test/checkers/try/versions/record.js KUBE_APISERVER ...
+//   node test/checkers/try/versions/record.ts KUBE_APISERVER ...
 //
 // It needs etcd on PATH. The answers for the current release are frontdesk's own.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -5,7 +5,7 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { runTranscript } from './transcript.ts';
 
 // The build does not copy the transcripts, so read them from the source tree.
-const dir = new URL('../../../../../test/store/consensus/raft/transcripts/', import.meta.url);
+const dir = new URL('transcripts/', import.meta.url);
 
 describe('Raft transcripts', () => {
   const names = readdirSync(dir).filter((name) => name.endsWith('.txt'));
