@@ -15,6 +15,7 @@ import { until } from '../support/until.ts';
 import type { OpenStore } from './key-value-store.ts';
 import { get, put, putOp, text } from './operations.ts';
 import { Memory } from '../../runtime/memory/memory.ts';
+import { seed } from '../support/seeds.ts';
 
 const resources = new ResourceRegistry(builtInResources(kindsOver('10.0.0.0/24')));
 const fresh = { type: 'fresh' };
@@ -116,10 +117,7 @@ const histories = [
     { name: 'a', color: 'red' },
     { name: 'a', color: 'blue' },
   ],
-  ...(await fc.sample(fc.array(step, { minLength: 4, maxLength: 8 }), {
-    numRuns: 6,
-    seed: Number(process.env.PROPERTY_SEED ?? 1),
-  })),
+  ...(await fc.sample(fc.array(step, { minLength: 4, maxLength: 8 }), { numRuns: 6, seed })),
 ];
 
 function compactionCases(): void {

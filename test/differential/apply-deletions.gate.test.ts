@@ -16,8 +16,8 @@ import {
 } from './apply-deletions.ts';
 import { realBinary, withOurServer, withRealServer } from './fields/servers.ts';
 import { itNeeding } from '../support/needing.ts';
+import { seed } from '../support/seeds.ts';
 
-const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const historyCount = Number(process.env['APPLY_HISTORIES'] ?? 6);
 const itWithServer = itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary));
 

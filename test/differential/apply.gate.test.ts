@@ -14,8 +14,8 @@ import { onTestFinished } from '../support/cleanup.ts';
 import { Kubectl } from '../support/programs/kubectl.ts';
 import { realBinary, withOurServer, withRealServer } from './fields/servers.ts';
 import { itNeeding } from '../support/needing.ts';
+import { seed } from '../support/seeds.ts';
 
-const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const count = Number(process.env['APPLY_CASES'] ?? 30);
 const itWithServer = itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary));
 
@@ -133,7 +133,7 @@ async function runAll(api, directory: string, run) {
 
 /**
  * kubectl spends much of an apply on parsing OpenAPI, which the cases of the fixed seed do not need.
- * With any other seed, as in the full tier, it keeps its defaults.
+ * With any other seed, it keeps its defaults.
  */
 const withoutOpenApi = seed === 1 ? ['--validate=false', '--openapi-patch=false'] : [];
 

@@ -8,8 +8,8 @@ import { until } from '../support/until.ts';
 import { startWebhook } from '../support/mock-servers/webhook-server.ts';
 import { realBinary, withOurServer, withRealServer } from './fields/servers.ts';
 import { itNeeding } from '../support/needing.ts';
+import { seed } from '../support/seeds.ts';
 
-const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const sequenceCount = Number(process.env['VERSION_CASES'] ?? 40);
 const columnCount = Number(process.env['JSONPATH_CASES'] ?? 300);
 const itWithServer = itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary));

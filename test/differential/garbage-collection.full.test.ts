@@ -10,8 +10,8 @@ import { isAtRest, isReachable, isSettled, setNode, toNode } from './garbage-col
 import { createObjects, generateRounds } from './garbage-collection/rounds.ts';
 import { listObjects, openOurs, openReference } from './garbage-collection/sides.ts';
 import { itNeeding } from '../support/needing.ts';
+import { seed } from '../support/seeds.ts';
 
-const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const itWithServer = itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary));
 const maxPolls = 60;
 const pollsBeforeRestart = 12;

@@ -4,8 +4,9 @@ import type { ApiResponse, ApiClient, Json } from '../support/clients/api-client
 import { ManifestFuzzer } from '../support/objects/manifest-fuzzer.ts';
 import { manifests, type Manifest } from '../support/objects/manifests.ts';
 import { ServerProcess } from '../support/servers/server-process.ts';
+import { selectSeeds } from '../support/seeds.ts';
 
-const seed = Number(process.env['SEED'] ?? '20260');
+const [seed] = selectSeeds(20260);
 const requests = 10_000;
 const parallel = 24;
 /** A busy machine can block the event loop at any time. */

@@ -1,8 +1,8 @@
 // Fuzzes authorization with random requests from an anonymous client and from a user without
 // bindings. They must get only what system:discovery, system:basic-user and
 // system:public-info-viewer allow, and must change nothing. A third user may impersonate an
-// administrator only to list Pods. Set REQUESTS=100000 to send more requests, or SEED=7 to send
-// different ones.
+// administrator only to list Pods. Set REQUESTS=100000 to send more requests, or PROPERTY_SEED=7 to
+// send different ones.
 import { writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -10,9 +10,9 @@ import { join } from 'node:path';
 import { TestServer } from '../../support/servers/running-server.ts';
 import { Random } from '../../store-simulation/random.ts';
 import { randomRequest, type RandomRequest } from './random-requests.ts';
+import { seed } from '../../support/seeds.ts';
 
 const count = Number(process.env['REQUESTS'] ?? 5_000);
-const seed = Number(process.env['SEED'] ?? 1);
 const concurrency = 32;
 const mark = 'nobody-may-read-this';
 type Requester = 'nobody' | 'anna' | 'deputy';

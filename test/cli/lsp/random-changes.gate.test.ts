@@ -10,6 +10,7 @@ import { chart, validate } from '../../checkers/validate/check.ts';
 import { useFiles } from '../../support/use-files.ts';
 import { describeReported, describeShown, Editor, uriOf } from './editor.ts';
 import { crd, deployment, fluxKustomization, imagePatch, overlay, widget } from './manifests.ts';
+import { seed } from '../../support/seeds.ts';
 
 putProgramsOnPath();
 
@@ -182,7 +183,6 @@ it('the editor agrees with validate after edits, checkouts, renames and new sett
   git('checkout', '-b', 'other');
   const editor = await Editor.start();
   const user = new User(editor);
-  const seed = Number(process.env.PROPERTY_SEED ?? 1);
   let [history, count] = [`seed ${seed}`, 0];
   for (const [order, choices] of await fc.sample(round, {
     seed,

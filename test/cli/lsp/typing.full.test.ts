@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { inputNames, readInput } from '../../client/diagnostics/inputs.ts';
 import { useFiles } from '../../support/use-files.ts';
 import { describeShown, describeValidated, Editor, uriOf } from './editor.ts';
+import { seed } from '../../support/seeds.ts';
 
 const examples = new URL('../../../manifests/examples/', import.meta.url);
 const manifests = readdirSync(examples, { recursive: true })
@@ -50,7 +51,6 @@ async function type(sessionCount) {
     fc.constantFrom(...manifests),
     fc.array(step, { minLength: 10, maxLength: 10 }),
   );
-  const seed = Number(process.env.PROPERTY_SEED ?? 1);
   let errorCount = 0;
   for (const [manifest, steps] of await fc.sample(sessions, {
     seed,

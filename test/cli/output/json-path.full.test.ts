@@ -6,8 +6,8 @@ import { JsonPathError } from '../../../apiserver/crd/json-path.ts';
 import { parseTemplate } from '../../../cli/output/json-path-template.ts';
 import { Kubectl } from '../../support/programs/kubectl.ts';
 import { createGenerator, dependsOnMapOrder, spec } from './json-path-cases.ts';
+import { seed } from '../../support/seeds.ts';
 
-const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const count = Number(process.env['JSONPATH_CASES'] ?? 100);
 const object = { apiVersion: 'example.com/v1', kind: 'Shop', metadata: { name: 'a' }, spec };
 

@@ -10,8 +10,8 @@ import { crd } from '../../support/objects/objects.ts';
 import { until } from '../../support/until.ts';
 import { realBinary, withOurServer, withRealServer } from '../fields/servers.ts';
 import { itNeeding } from '../../support/needing.ts';
+import { seed } from '../../support/seeds.ts';
 
-const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const historyCount = 15;
 const writesPerHistory = 6;
 

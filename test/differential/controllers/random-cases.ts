@@ -2,8 +2,7 @@
 // step together, so that many cases cost about as much as one.
 import * as fc from 'fast-check';
 import { together } from './steps.ts';
-
-const seed = Number(process.env['CONTROLLERS_SEED'] ?? 1);
+import { seed } from '../../support/seeds.ts';
 
 /** Repeat a value to make it more likely. */
 export const oneOf = (...values) => fc.constantFrom(...values);
@@ -36,7 +35,7 @@ export async function randomCases({
   const stepAt = (index) => (context) =>
     Promise.all(plans.map((plan) => together(...[plan[index]].flat(3).filter(Boolean))(context)));
   return {
-    name: `${name} (${cases.size} cases, CONTROLLERS_SEED=${seed})`,
+    name: `${name} (${cases.size} cases, seed ${seed})`,
     namespace,
     cases,
     steps: Array.from({ length: Math.max(...plans.map(({ length }) => length)) }, (_, index) =>

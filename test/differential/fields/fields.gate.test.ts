@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { compareServers } from './compare.ts';
 import { realBinary } from './servers.ts';
 import { itNeeding } from '../../support/needing.ts';
+import { seed } from '../../support/seeds.ts';
 
-const seed = Number(process.env.PROPERTY_SEED ?? 1);
 const count = Number(process.env.FIELD_CASES ?? 3000);
 
 itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary))(

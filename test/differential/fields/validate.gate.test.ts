@@ -5,9 +5,9 @@ import { discoverBases, prepareNamespace } from './bases.ts';
 import { describeCase, drawCreateCases } from './cases.ts';
 import { requestFor, send } from './requests.ts';
 import { withOurServer } from './servers.ts';
+import { seed } from '../../support/seeds.ts';
 
 const count = Number(process.env.VALIDATE_CASES ?? 2000);
-const seed = Number(process.env.PROPERTY_SEED ?? 1);
 
 /** Rejections for the state or the settings of the cluster, or for the URL of the request. */
 const dependsOnCluster =

@@ -6,11 +6,12 @@ import { Random } from '../../store-simulation/random.ts';
 import { onTestFinished } from '../../support/cleanup.ts';
 import { useFiles } from '../../support/use-files.ts';
 import { findUnaccountedPages } from './page-accounts.ts';
+import { seed as firstSeed } from '../../support/seeds.ts';
 
 const commitsPerSeed = 1_000;
 const seeds = Array.from(
   { length: Math.ceil(Number(process.env['AGED_FILE_COMMITS'] ?? 3_000) / commitsPerSeed) },
-  (_, i) => Number(process.env['PROPERTY_SEED'] ?? 1) + i,
+  (_, i) => firstSeed + i,
 );
 
 /** The sizes of values that share a page, take one page, and take a run of pages. */

@@ -18,6 +18,7 @@ import {
   type CachedPods,
   type RemoteClient,
 } from './cached-pods.ts';
+import { selectSeeds } from '../../../support/seeds.ts';
 
 interface Pod {
   readonly path: string;
@@ -234,12 +235,11 @@ class Scenario {
   }
 }
 
-const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
-
-// The short history makes queued watchers replay from the store.
-it.each([8, 1000])(
-  'lists and watches equal a scan of the store, with a history of %i changes',
-  async (historyCount) => {
+// The short history makes queued watchers replay from the store. With the seed 18746, no continue
+// token expires in the first 300 steps.
+it.each(selectSeeds(1, 18746).flatMap((seed) => [8, 1000].map((count) => [count, seed])))(
+  'lists and watches equal a scan of the store, with a history of %i changes (seed %i)',
+  async (historyCount, seed) => {
     const scenario = new Scenario(await openCachedPods(historyCount), seed + historyCount);
     await scenario.run(300);
     expect(Math.min(...Object.values(scenario.counts))).toBeGreaterThan(0);

@@ -1,4 +1,5 @@
-// Generated kustomizations, against the program on PATH. SEED and COUNT choose other ones.
+// Generated kustomizations, against the program on PATH. PROPERTY_SEED chooses other ones, and
+// COUNT sets their number.
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
@@ -12,6 +13,7 @@ import { ManifestFuzzer } from '../../../support/objects/manifest-fuzzer.ts';
 import { useFiles } from '../../../support/use-files.ts';
 import { putProgramsOnPath } from '../../try/programs-on-path.ts';
 import { check, validate } from '../check.ts';
+import { seed as firstSeed } from '../../../support/seeds.ts';
 
 putProgramsOnPath();
 
@@ -74,8 +76,10 @@ function generate(seed) {
 }
 
 describe('a generated kustomization', () => {
-  const first = Number(process.env['SEED'] ?? 1);
-  const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 20) }, (_, it) => first + it);
+  const seeds = Array.from(
+    { length: Number(process.env['COUNT'] ?? 20) },
+    (_, it) => firstSeed + it,
+  );
 
   it.each(seeds)('passes if and only if the program builds it (seed %d)', async (seed) => {
     const files = generate(seed);

@@ -1,11 +1,17 @@
 // Checks Raft's five safety properties (fig. 3) and linearizable reads over seeded random runs
-// (simulation.ts). A failure reports its seed; set SEED=n to run only that one.
+// (simulation.ts). A failure reports its seed; set PROPERTY_SEED=n RUNS=1 to start with that one.
 
 import { Simulation } from './simulation.ts';
 import type { Scenario } from './simulation.ts';
+import { seed as firstSeed } from '../../../support/seeds.ts';
 
-const only = process.env['SEED'];
 const runs = Number(process.env['RUNS'] ?? 50);
+const seeds = [
+  ...Array.from({ length: runs }, (_, i) => firstSeed + i),
+  // With these seeds, a learner that did not know of its promotion withheld its vote.
+  1078,
+  1122,
+];
 
 const scenarios: readonly (readonly [string, Scenario])[] = [
   ['three members', { members: 3, joiners: 0, steps: 2500 }],
@@ -16,7 +22,6 @@ const scenarios: readonly (readonly [string, Scenario])[] = [
 
 function runSeeds(scenario: Scenario): number {
   let committed = 0;
-  const seeds = only === undefined ? Array.from({ length: runs }, (_, i) => i + 1) : [Number(only)];
   for (const seed of seeds) {
     try {
       const simulation = new Simulation(seed, scenario);

@@ -12,8 +12,10 @@ import { visitPodReferences } from '../../../../../apiserver/kinds/core/pod/refe
 import { kubernetesTypes } from '../../../../../apiserver/schema/type-registry.ts';
 import { Random } from '../../../../store-simulation/random.ts';
 import { Filler } from '../../../../support/objects/filler.ts';
+import { selectSeeds } from '../../../../support/seeds.ts';
 
-const random = new Random(Number(process.env['PROPERTY_SEED'] ?? 154));
+const [seed] = selectSeeds(154);
+const random = new Random(seed);
 const fullPod = new Filler().fill(kubernetesTypes.get('io.k8s.api.core.v1.Pod'));
 
 /** Returns a copy that lacks some members, and has the others in a random order. */
