@@ -10,6 +10,8 @@
 // contender holds the probe connection open, writes to it on winning and closes it on withdrawing.
 // A lower name waits for the outcome of a higher name, and a higher name withdraws before it waits
 // for a lower name, so there is no deadlock.
+//
+// The names of the sockets and of the file are how different releases exclude each other.
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
@@ -27,9 +29,23 @@ export interface LockConflict {
 
 /** Locks a directory or reports its current owner. Rejects with the system error on I/O failure. */
 export async function lockDirectory(dir: string): Promise<DirectoryLock | LockConflict> {
-  const flag = lockingFlags[process.platform];
-  const lock = flag === undefined ? await lockBySocket(dir) : lockByFile(dir, flag);
+  const flags = lockingFlags[process.platform];
+  const lock = flags === undefined ? await lockBySocket(dir) : lockByFile(dir, flags.exclusive);
   return 'owner' in lock ? lock : { release: once(lock.release) };
+}
+
+/**
+ * A lock is `stale` if its owner exited without releasing it, which only a socket shows. It is
+ * `unknown` if this process cannot query it, for example because it lacks the permission.
+ */
+export type LockState = 'free' | 'held' | 'stale' | 'unknown';
+
+/** Queries the lock without writing to the directory, which may be a read-only backup. */
+export async function inspectLock(dir: string): Promise<LockState> {
+  const flags = lockingFlags[process.platform];
+  if (flags !== undefined) return inspectFile(dir, flags.shared);
+  const states = [...(await inspectSockets(dir)), ...(await inspectFallbackSockets(dir))];
+  return (['held', 'unknown', 'stale'] as const).find((it) => states.includes(it)) ?? 'free';
 }
 
 /**
@@ -45,14 +61,17 @@ function once(release: () => void): () => void {
   };
 }
 
-/** O_EXLOCK | O_NONBLOCK on the BSDs. Windows uses UV_FS_O_EXLOCK, an open without sharing. */
-const bsdFlags = 0x20 | 0x04;
-const lockingFlags: Partial<Record<NodeJS.Platform, number>> = {
+/**
+ * The BSDs use O_EXLOCK or O_SHLOCK, with O_NONBLOCK. Windows uses UV_FS_O_EXLOCK, an open without
+ * sharing, which makes every other open fail.
+ */
+const bsdFlags = { exclusive: 0x20 | 0x04, shared: 0x10 | 0x04 };
+const lockingFlags: Partial<Record<NodeJS.Platform, typeof bsdFlags>> = {
   darwin: bsdFlags,
   freebsd: bsdFlags,
   openbsd: bsdFlags,
   netbsd: bsdFlags,
-  win32: 0x10000000,
+  win32: { exclusive: 0x10000000, shared: 0 },
 };
 const lockFileName = 'lock.file';
 const lockHeldCodes: readonly unknown[] = ['EAGAIN', 'EWOULDBLOCK', 'EBUSY'];
@@ -79,11 +98,25 @@ function lockByFile(dir: string, flag: number): DirectoryLock | LockConflict {
   };
 }
 
+function inspectFile(dir: string, flag: number): LockState {
+  try {
+    fs.closeSync(fs.openSync(join(dir, lockFileName), fs.constants.O_RDONLY | flag));
+  } catch (error) {
+    if (lockHeldCodes.includes(codeOf(error))) return 'held';
+    if (codeOf(error) !== 'ENOENT') return 'unknown';
+  }
+  // A socket belongs to a process on Linux, such as one in a container.
+  return listSockets(dir).length > 0 ? 'unknown' : 'free';
+}
+
 const namePattern = /^lock-[0-9a-f]{16}$/;
 const newPattern = /^lock-[0-9a-f]{16}\.new$/;
 
 export const isLockFile = (name: string): boolean =>
   name === lockFileName || namePattern.test(name) || newPattern.test(name);
+
+const listSockets = (dir: string): readonly string[] =>
+  fs.readdirSync(dir).filter((name) => namePattern.test(name));
 
 /**
  * Bounds the wait for a suspended (SIGSTOP) process, which accepts connections but never replies.
@@ -107,17 +140,47 @@ async function lockBySocket(dir: string): Promise<DirectoryLock | LockConflict> 
   } catch (error) {
     if (!noSocketCodes.includes(codeOf(error))) throw error;
   }
-  // Fall back to a lock that only excludes processes with the same temporary directory.
-  const { dev, ino } = fs.statSync(dir);
-  const fallbackDir = join(tmpdir(), `frontdesk-lock-${dev}-${ino}`);
+  const fallbackDir = fallbackDirOf(dir);
   fs.mkdirSync(fallbackDir, { recursive: true, mode: 0o700 });
   return lockInside(fallbackDir);
 }
 
+/** A lock in this directory only excludes processes with the same temporary directory. */
+function fallbackDirOf(dir: string): string {
+  const { dev, ino } = fs.statSync(dir);
+  return join(tmpdir(), `frontdesk-lock-${dev}-${ino}`);
+}
+
+/** Socket paths are truncated after 107 bytes. The /proc path is always short enough. */
+const shortPathOf = (dir: string, fd: number): string =>
+  fs.existsSync(`/proc/self/fd/${fd}/.`) ? `/proc/self/fd/${fd}` : dir;
+
+async function inspectSockets(dir: string): Promise<readonly LockState[]> {
+  const fd = fs.openSync(dir, 'r');
+  const inspect = async (name: string): Promise<LockState> => {
+    const contender = new ContenderProbe(join(shortPathOf(dir, fd), name));
+    const isAlive = await contender.isAlive;
+    contender.close();
+    if (contender.isDenied) return 'unknown';
+    return isAlive ? 'held' : 'stale';
+  };
+  try {
+    return await Promise.all(listSockets(dir).map(inspect));
+  } finally {
+    fs.closeSync(fd);
+  }
+}
+
+async function inspectFallbackSockets(dir: string): Promise<readonly LockState[]> {
+  const fallbackDir = fallbackDirOf(dir);
+  if (!fs.existsSync(fallbackDir)) return [];
+  // Only the user who created that directory can read it.
+  return inspectSockets(fallbackDir).catch(() => ['unknown'] as const);
+}
+
 async function lockInside(dir: string): Promise<DirectoryLock | LockConflict> {
   const fd = fs.openSync(dir, 'r');
-  // Socket paths are truncated after 107 bytes. The /proc path is always short enough.
-  const socketDir = fs.existsSync(`/proc/self/fd/${fd}/.`) ? `/proc/self/fd/${fd}` : dir;
+  const socketDir = shortPathOf(dir, fd);
   let result: DirectoryLock | LockConflict | undefined;
   try {
     for (let tries = 0; result === undefined && tries < maxAttempts; tries++) {
@@ -241,6 +304,7 @@ class ContenderProbe {
   readonly #socket: Socket;
   #reply = '';
   #isClosed = false;
+  #isDenied = false;
 
   constructor(path: string) {
     let isConnected = false;
@@ -251,6 +315,7 @@ class ContenderProbe {
         resolve(true);
       });
       this.#socket.on('error', (error) => {
+        this.#isDenied = codeOf(error) === 'EACCES';
         const isDead = staleSocketCodes.includes(codeOf(error));
         // Any other error (no permission, full backlog) means a live process that cannot be
         // queried.
@@ -265,6 +330,11 @@ class ContenderProbe {
     this.#socket.on('data', (bytes) => {
       this.#reply += bytes.toString();
     });
+  }
+
+  /** A connect needs write permission on the socket, even if the socket is stale. */
+  get isDenied(): boolean {
+    return this.#isDenied;
   }
 
   /**

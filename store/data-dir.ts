@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { syncIfPossible, syncTreeIfPossible } from '../runtime/files/sync-path.ts';
 import { lockDirectory } from './data-dir-lock.ts';
 
-export { isLockFile } from './data-dir-lock.ts';
+export { inspectLock, isLockFile } from './data-dir-lock.ts';
 
 export class DataDirError extends Error {
   constructor(message: string, cause?: unknown) {

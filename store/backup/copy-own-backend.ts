@@ -1,14 +1,13 @@
 // Reads frontdesk's own data directory as a backup. LMDB writes to the files that it opens, so it
 // is given a temporary copy.
-import { once } from 'node:events';
 import fs from 'node:fs';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { BackupRejectedError } from './errors.ts';
 import { checkBackendFile } from '../backend/file-check.ts';
 import { openLmdbBackend } from '../backend/lmdb-backend.ts';
 import type { Backend } from '../backend/backend.ts';
+import { inspectLock } from '../data-dir.ts';
 import { decodeKeyValue } from '../state/codec.ts';
 
 interface CopyWarnings {
@@ -70,30 +69,20 @@ function reportLostValues(warn: (message: string) => void): (record: Uint8Array)
   };
 }
 
+/**
+ * Does not take the lock, because a backup is only read.
+ * @throws BackupRejectedError if a process holds the lock of the data directory.
+ */
 export async function requireStopped(
   dataDir: string,
   warn: (message: string) => void,
 ): Promise<void> {
-  // A running server listens on its lock socket, and one that stops cleanly removes it.
-  const locks = fs.readdirSync(dataDir).filter((name) => /^lock-[0-9a-f]{16}$/.test(name));
-  for (const name of locks)
-    if (await isListening(dataDir, name))
-      throw new BackupRejectedError(`${dataDir} is in use by a running frontdesk: stop it first`);
-  if (locks.length > 0) warn('frontdesk did not stop cleanly: its last writes may not be shown');
-}
-
-async function isListening(directory: string, name: string): Promise<boolean> {
-  const fd = fs.openSync(directory, 'r');
-  // The path of a socket is limited to 107 bytes.
-  const short = `/proc/self/fd/${fd}`;
-  const socket = connect(join(fs.existsSync(short) ? short : directory, name));
-  try {
-    await once(socket, 'connect');
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-    fs.closeSync(fd);
-  }
+  const state = await inspectLock(dataDir);
+  if (state === 'held')
+    throw new BackupRejectedError(`${dataDir} is in use by a running frontdesk: stop it first`);
+  if (state === 'stale') warn('frontdesk did not stop cleanly: its last writes may not be shown');
+  if (state === 'unknown')
+    warn(
+      `cannot check the lock of ${dataDir}: if frontdesk is running or did not stop cleanly, its last writes may not be shown`,
+    );
 }

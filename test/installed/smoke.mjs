@@ -119,6 +119,14 @@ describe('serve', options, () => {
     const output = '--output=jsonpath={.data.level}';
     assert.equal(await frontdesk('get', flag, 'configmap', 'kept', output), 'info');
   });
+
+  it('keeps a second server and `open` out of its data directory', needsLmdb, async (test) => {
+    await serve(test, '--data-dir=locked');
+    const second = await run(1, ['serve', '--secure-port=0', '--data-dir=locked']);
+    assert.match(second.stderr, /locked is in use by /);
+    const opened = await run(1, ['open', 'locked']);
+    assert.match(opened.stderr, /locked is in use by a running frontdesk/);
+  });
 });
 
 describe('the library', options, () => {
