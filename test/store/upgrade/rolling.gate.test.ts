@@ -28,6 +28,30 @@ describeWithHistory('a rolling upgrade from the last release, and its rollback',
     rmSync(directory, { recursive: true, force: true });
   });
 
+  it.each([
+    ['this build', 'the last release'],
+    ['the last release', 'this build'],
+  ])(
+    'does not start %s on a data directory that %s is using',
+    async (second, first) => {
+      const mains = { 'this build': program, 'the last release': earlier };
+      const cwd = mkdtempSync(join(directory, 'shared-'));
+      const running = await startServer(mains[first], cwd);
+      onTestFinished(() => running.stop('SIGKILL'));
+      const startSecond = async () => {
+        const server = await startServer(mains[second], cwd);
+        onTestFinished(() => server.stop('SIGKILL'));
+        return server;
+      };
+      await expect(startSecond()).rejects.toThrow(/data is in use by process \d+ on /);
+
+      await running.stop('SIGKILL');
+      const { api } = await startSecond();
+      expect((await api.get('/api/v1/namespaces/default')).code).toBe(200);
+    },
+    180_000,
+  );
+
   it('loses and rejects no etcd write', async () => {
     const cluster = new ThreeMembers(join(directory, 'etcd'), await freeUrls(3));
     onTestFinished(() => cluster.killAll());
