@@ -128,7 +128,7 @@ const withoutNestedRevisions = (outer: TxnResult): TxnResult => ({
   ),
 });
 
-/** Returns true if an operation can reach a known difference from etcd (see store/README.md). */
+/** Returns true if an operation can reach a case in docs/reference/differences.md#etcd. */
 function mayDifferFromEtcd(op: Op, depth = 0): boolean {
   switch (op.type) {
     case 'range':

@@ -26,6 +26,8 @@ it('each flag that a page mentions exists', () => {
     'all',
     'allowed-unsafe-sysctls',
     'cases',
+    'cluster',
+    'command-timeout',
     'consistency',
     'context',
     'create-namespace',

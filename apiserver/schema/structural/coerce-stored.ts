@@ -26,7 +26,8 @@ export function trackOmittedDefaults(object: JsonObject, bytes: Uint8Array): Uin
 
 /**
  * Mutates `object` and returns whether it changed. Memory is budgeted by `storedBytes`,
- * so defaults that would make the object much larger than that are omitted (apiserver/README.md).
+ * so defaults that would make the object much larger than that are omitted.
+ * docs/reference/limits.md has the limit.
  */
 export function coerceStored(
   object: JsonObject,

@@ -3,7 +3,7 @@
 // example, a typo in a patch that no kustomization lists has the fact `unused-patch`. The filter of
 // that name turns the error into a warning, and the later filter `ignore` may still accept it.
 //
-// README.md has the same table, with an example for each row.
+// docs/reference/validate.md has the same table, with an example for each row.
 import { isError } from '../../../client/diagnostics/problem.ts';
 import type { Finding } from './finding.ts';
 import type { RunFacts } from './run-facts.ts';

@@ -1,5 +1,6 @@
 // Compares the commands for scripts and for learning with the real kubectl. The differences that
-// these tests leave out are listed in docs/guides/apply-manifests.md and cli/README.md.
+// these tests leave out are listed in docs/guides/apply-manifests.md and
+// docs/reference/differences.md.
 import { openSelfSigned } from '../../../apiserver/pki/self-signed.ts';
 import { systemClock } from '../../../runtime/time/clock.ts';
 import { useCli } from '../in-process.ts';

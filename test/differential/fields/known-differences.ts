@@ -1,5 +1,5 @@
 // The differences that stay, because kube-apiserver's response is a bug or prints its internals.
-// docs/reference/compatibility.md and ../README.md list them for readers.
+// docs/reference/compatibility.md and differences.md list them for readers.
 // known-difference-matching.ts explains an entry.
 import { removeField } from './values.ts';
 

@@ -4,7 +4,7 @@
 //
 // A state maps the name of each object in one graph to a node (`toNode`). In `rules`,
 // `isResolvable` tells whether a reference's kind is served, and `isReference` selects Kubernetes
-// over frontdesk. Each use of `isReference` is a row in ../README.md or
+// over frontdesk. Each use of `isReference` is a row in differences.md or
 // docs/reference/compatibility.md.
 import { isDeepStrictEqual } from 'node:util';
 import { Random } from '../../store-simulation/random.ts';

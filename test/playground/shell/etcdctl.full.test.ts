@@ -1,5 +1,5 @@
 // Runs each command line in bash with the real etcdctl, and in the playground's shell with the page's
-// own. Each has a store of its own. The differences are listed in playground/README.md.
+// own. Each has a store of its own. docs/reference/differences.md lists the differences.
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

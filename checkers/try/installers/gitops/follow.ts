@@ -1,7 +1,7 @@
 // Does the work of Flux and Argo CD after each step of a project. For example, after a HelmRelease
 // with `chart: ./charts/shop` has been applied, it installs that chart with the release's values.
 // `collectDeliveries` finds and renders the deliveries, reconciliation.ts applies them, and this file
-// reports the results. README.md defines the terms.
+// reports the results. checkers/GLOSSARY.md defines the terms.
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.ts';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.ts';
 import { describeObject } from '../../../report.ts';

@@ -1,5 +1,5 @@
 // The cases follow "Using ABAC Authorization" in the Kubernetes documentation. kube-apiserver 1.34
-// agrees on each subject, except for `*` beside a name, which compatibility.md lists.
+// agrees on each subject, except for `*` beside a name, which differences.md lists.
 import { AbacAuthorizer } from '../../../../apiserver/auth/authorization/abac.ts';
 import { anonymousUser, attributesOf, userOf } from '../attributes.ts';
 

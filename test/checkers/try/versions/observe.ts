@@ -28,7 +28,7 @@ function pathOf({ apiVersion, kind }) {
   return `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}${namespace}/${plural}`;
 }
 
-/** Values that vary, and the differences that test/differential/README.md lists. */
+/** Values that vary, and the differences that docs/reference/differences.md lists. */
 const ignoredKey = /^(?:managedFields|clusterIPs?|container\.apparmor\..*)$|uid$|Time(?:stamp)?$/;
 
 function normalize(value) {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { filters } from '../../../../checkers/validate/findings/filters.ts';
 
-it('the README has each filter with its outcome, in the same order', () => {
+it('the manual has each filter with its outcome, in the same order', () => {
   const page = readFileSync(
-    new URL('../../../../checkers/validate/findings/README.md', import.meta.url),
+    new URL('../../../../docs/reference/validate.md', import.meta.url),
     'utf8',
   );
   const rows = [...page.matchAll(/^\| `([\w-]+)` +\|[^|\n]+\|[^|\n]+\| ([\w ]+?) +\|$/gm)];

@@ -1,5 +1,5 @@
 // The differences that remain in audit events, in the format of known-differences.ts. Each is also
-// in ../../README.md or docs/guides/monitor-a-server.md.
+// in docs/reference/differences.md or docs/guides/monitor-a-server.md.
 export const auditDifferences = [
   // objectRef has the UID of the stored object.
   { input: /^audit.*: (create|update)/, ours: /objectRef\.uid = "<uid>"/ },

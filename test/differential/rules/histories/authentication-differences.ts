@@ -1,5 +1,5 @@
 // The differences that remain in authentication, in the format of known-differences.ts. Each is also
-// in ../../README.md or docs/reference/compatibility.md.
+// in docs/reference/compatibility.md or differences.md.
 const weRefuse = { when: /^code 201/, real: /^(code 201|user )/, ours: /^code 401/ };
 const weAccept = { when: /^code 401/, real: /^code 401/, ours: /^(code 201|user )/ };
 const certificatesWith = (...patterns) =>

@@ -4,7 +4,7 @@
 // `earlier` must match a line of kube-apiserver in an earlier case with the same context.
 // It excuses each line that only kube-apiserver has and that `real` matches, and likewise for `ours`.
 // If a line that `diverges` matches differs, the servers have stored different objects, so the later
-// cases with the same context are skipped. Each entry is also in ../../README.md or
+// cases with the same context are skipped. Each entry is also in differences.md or
 // docs/reference/compatibility.md.
 import { scriptDifferences } from '../../../apiserver/rest/scripts/known-differences.ts';
 import { auditDifferences } from './audit-differences.ts';
