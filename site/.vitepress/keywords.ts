@@ -15,6 +15,8 @@ export const keywords: Record<string, string> = {
   'back-up-and-restore.html#scheduled-snapshots':
     'automatic periodic snapshot backup cron retention',
   'back-up-and-restore.html#take-a-snapshot': 'manual verify save leader follower',
+  'back-up-and-restore.html#send-a-backup-to-another-machine': 'offsite remote upload stream pipe',
+  'back-up-and-restore.html#test-a-backup': 'rehearse verify dry run',
   'back-up-and-restore.html#restore-a-snapshot': 'migrate new machine',
   'back-up-and-restore.html#recover-from-a-damaged-file':
     'corrupt wal db crc checksum mismatch panic',
@@ -47,8 +49,8 @@ export const keywords: Record<string, string> = {
   'run-a-server.html#start-afresh': 'reset wipe clean',
   'run-a-server.html#accept-remote-clients':
     'remote access connect outside another machine expose listen SAN certSANs hostname domain',
-  'run-a-server.html#run-under-systemd': 'reboot boot autostart daemon',
-  'run-a-server.html#run-in-a-container': 'docker podman compose',
+  'run-a-server.html#run-under-systemd': 'reboot boot autostart daemon hardening non-root',
+  'run-a-server.html#run-in-a-container': 'docker podman compose non-root rootless',
   'run-a-server.html#size-the-memory': 'hardware requirements usage consumption OOM',
   'run-a-server.html#shutdown': 'stop graceful power off outage',
   'run-a-server.html#certificate-renewal': 'rotate expired expiry validity',

@@ -46,7 +46,7 @@ function boostTerm(term: string): number {
 /** Ranks the guides above the exercises, the internals and long lists, which mention most words. */
 function boostDocument(id: string): number {
   const secondary =
-    /\/(?:lessons\/|internals\/source-tour|reference\/(?:cli|try-rules|validate-codes|controller-faults)\.)/;
+    /\/(?:lessons\/|internals\/source-tour|reference\/(?:cli|differences|try-rules|validate-codes|controller-faults)\.)/;
   return secondary.test(id) ? 0.5 : 1;
 }
 

@@ -1,9 +1,11 @@
 // Runs the manual's commands that need a setting which their page does not create, such as a proxy's
 // CA or a container's paths. Each test has a network of its own, because some listen on every address.
-import { readPage } from './pages.ts';
+import { createRecoveryKey, joinB, startA } from './cluster-procedures.ts';
+import { blocksOf, readPage } from './pages.ts';
 import { describeAsRoot, itRuns, sectionCommands } from './run-procedure.ts';
 
 const access = 'docs/guides/control-access.md';
+const backup = 'docs/guides/back-up-and-restore.md';
 const server = 'docs/guides/run-a-server.md';
 
 function itRunsIsolated(title: string, script: string): void {
@@ -34,9 +36,13 @@ describeAsRoot("the manual's commands for a server", () => {
     eventually has_logged 'issuer cannot be reached'`,
   );
 
+  const dockerfile = blocksOf(server).find(({ language }) => language === 'dockerfile').code;
+  const instruction = (name) => new RegExp(`^${name} (.*)`, 'm').exec(dockerfile)[1];
+  const containerCommand = ['ENTRYPOINT', 'CMD'].flatMap((name) => JSON.parse(instruction(name)));
   itRunsIsolated(
-    'start the server of a container',
-    `${sectionCommands(server, 'Run in a container')[0].replace('exec', 'launch KUBECONFIG=').replace('=/data', '=data')}
+    'start the server of the Dockerfile',
+    `export ${instruction('ENV').replace('=/data', '=data')}
+    ${containerCommand.join(' ')}
     kubectl --kubeconfig=data/kubeconfig get --raw /readyz`,
   );
 
@@ -47,6 +53,39 @@ describeAsRoot("the manual's commands for a server", () => {
     'start the server of the systemd unit, which saves a snapshot',
     `launch KUBECONFIG= node ${unitCommand.replace('/opt/frontdesk/', '').replace('/var/lib/', '')}
     has_snapshot() { ls frontdesk/snapshots/*.db; }; eventually has_snapshot`,
+  );
+
+  const [sendBackup] = sectionCommands(backup, 'Send a backup to another machine');
+  const mockSsh = 'mkdir remote; ssh() { (cd "$STATE/remote"; sh -c "${*:2}"); }';
+  itRunsIsolated(
+    'give a backup no final name if the snapshot fails',
+    `${mockSsh}
+    start_server; stop_servers; set +o pipefail
+    send() { ${sendBackup} }
+    fails_with 'connection refused' send
+    [[ $(ls remote) == backup-*.db.gz.part ]]`,
+  );
+
+  itRunsIsolated(
+    'restore an encrypted backup in a drill, without a connection to the running cluster',
+    `${mockSsh}
+    mkdir bin; ln -s "$PROGRAM" bin/frontdesk; ln -s "$KUBECTL" bin/kubectl; PATH=$PWD/bin:$PATH
+    echo "{ apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{ resources: [secrets],
+      providers: [{ aesgcm: { keys: [{ name: key1, secret: $(openssl rand -base64 32) }] } }] }] }" > encryption.yaml
+    export FRONTDESK_ENCRYPTION_PROVIDER_CONFIG=$PWD/encryption.yaml KUBECONFIG=$PWD/a/kubeconfig
+    ${startA}
+    ${joinB}
+    kubectl create secret generic password --from-literal=a=b
+    ${createRecoveryKey}
+    ${sendBackup}
+    gunzip < "remote/$name" > copy.db
+    # On production's network, a recovery reaches the members.
+    fails_with 'still answers' frontdesk recover --data-dir=copy --from=copy.db --recovery-key=recovery.key
+    # The drill would use these settings of production if it inherited them.
+    rm encryption.yaml; export FRONTDESK_JOIN=$KUBECONFIG
+    (${sectionCommands(backup, 'Test a backup')[0]}) > listed
+    grep secret/password listed
+    kubectl create configmap after-the-drill`,
   );
 
   itRunsIsolated(
