@@ -89,3 +89,19 @@ it.each([{ apiVersion: 'serving.knative.dev/v1' }, { kind: 'Secret' }, { name: '
     expect(classified).toEqual({ absentUids: ['none'], waitingUids: [], hasLiveOwner: true });
   },
 );
+
+it.each([
+  [{ finalizers: ['foregroundDeletion'] }, 'live'],
+  [{ finalizers: ['orphan'] }, 'live'],
+  [{ ...inForeground, finalizers: undefined }, 'live'],
+  [{ ...inForeground, finalizers: ['orphan'] }, 'live'],
+  [{ ...inForeground, finalizers: ['example.com/stays'] }, 'live'],
+  [{ ...inForeground, finalizers: ['example.com/stays', 'foregroundDeletion'] }, 'waiting'],
+])('classifies an owner with %j as %s', async (metadata, state) => {
+  const owner = present({ metadata: { uid: 'a', ...metadata } });
+  expect(await classifyOwners([{ uid: 'a' }], async () => owner)).toEqual({
+    hasLiveOwner: state === 'live',
+    absentUids: [],
+    waitingUids: state === 'waiting' ? ['a'] : [],
+  });
+});

@@ -269,3 +269,37 @@ describe('MemoryMonitor', () => {
     ]);
   });
 });
+
+describe('MemoryMonitor with a heap of 100 MiB in a container of another size', () => {
+  const mebibyte = 2 ** 20;
+  const containerOf = (usedMiB: number, limitMiB: number) => () => ({
+    setting: "the container's memory limit",
+    usedBytes: usedMiB * mebibyte,
+    limitBytes: limitMiB * mebibyte,
+    rangeBytes: limitMiB * mebibyte,
+  });
+
+  it.each([
+    ['no container', () => undefined, 20],
+    ['a smaller container', containerOf(0, 50), 10],
+    ['a larger container', containerOf(0, 500), 100],
+    ['a very large container', containerOf(0, 5000), 256],
+  ])('sizes the response budget for %s', async (_title, measureContainer, budgetMiB) => {
+    const { memory } = await startMonitor({ measureContainer });
+    const { limitBytes, snapshots } = memory.responses;
+    expect(limitBytes - snapshots.limitBytes).toBe(budgetMiB * mebibyte);
+  });
+
+  it.each([
+    [10, 50, 'normal'],
+    [85, 100, 'full'],
+    [10, 425, 'full'],
+    [10, 150, 'tight'],
+  ])(
+    'with %d MiB of heap and %d of 500 MiB in use, sets the level %s',
+    async (live, usedMiB, level) => {
+      const { memory } = await startMonitor({ live, measureContainer: containerOf(usedMiB, 500) });
+      expect(memory.level).toBe(level);
+    },
+  );
+});

@@ -99,6 +99,35 @@ describe('key permissions', () => {
     expect(results.map(errorOf)).toEqual([undefined, undefined, 'permission-denied']);
   });
 
+  // The lease 7 has the key `b`, which `reader` may only read and `writer` may only write.
+  it.each([
+    ['a transaction', { type: 'txn', txn: txnOf([putOp('b')]) }, 'writer root'],
+    ['an exempt transaction', { type: 'exempt-txn', txn: txnOf([putOp('b')]) }, 'writer root'],
+    [
+      'a put with a lease',
+      { type: 'txn', txn: txnOf([putOp('c', '', { lease: 7n })]) },
+      'writer root',
+    ],
+    ['the revocation of a lease', { type: 'lease-revoke', id: 7n }, 'writer root'],
+    [
+      'the grant of a lease',
+      { type: 'lease-grant', id: 8n, ttlSeconds: 60 },
+      'reader writer plain root',
+    ],
+    ['a compaction', { type: 'compact', revision: 2 }, 'root'],
+    ['an alarm', { type: 'alarm', action: 'activate', alarm: 'nospace', member: 1n }, 'root'],
+    ['the update of a member', { type: 'member-update', id: 1n, peerUrls: [] }, 'root'],
+  ])('permits %s only to the users who have its permission', (_title, command, expected) => {
+    const permitted = ['reader', 'writer', 'plain', 'root'].filter((user) => {
+      const machine = setUp();
+      apply(machine, { type: 'lease-grant', id: 7n, ttlSeconds: 60 });
+      apply(machine, { type: 'txn', txn: txnOf([putOp('b', '', { lease: 7n })]) });
+      const [result] = apply(machine, { ...command, caller: callerFor(machine, user) });
+      return errorOf(result) !== 'permission-denied';
+    });
+    expect(permitted.join(' ')).toBe(expected);
+  });
+
   it('requires write access to every key of a lease to attach to it or revoke it', () => {
     const machine = setUp();
     apply(machine, { type: 'lease-grant', id: 7n, ttlSeconds: 60 });
