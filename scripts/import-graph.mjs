@@ -2,12 +2,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
+/** Matches what stands between `import` and the path, such as `a, { b, type C } from `. */
+const names = /(?:[\w$]+,? )?(?:\{[^}]*\} |\* (?:as [\w$]+ )?)?from /.source;
+
 /** The kinds of references to a module. */
 const patterns = {
   /** Matches `import … from 'x'`, `export … from 'x'` and `import 'x'`. */
-  static: /^(?:(?:import|export) (?!type )[\w\s,*{}]+ from |import )'(.+?)'/gm,
+  static: new RegExp(`^(?:(?:import|export) (?!type )${names}|import )'(.+?)'`, 'gm'),
   dynamic: /\bimport\(\s*'(.+?)'/g,
-  type: /^(?:import|export) type [\w\s,*{}]+ from '(.+?)'/gm,
+  type: new RegExp(`^(?:import|export) type ${names}'(.+?)'`, 'gm'),
   /** Matches the path of a module that runs as a worker or as a child process. */
   url: /\bnew URL\('([\w./-]+\.(?:ts|m?js))', import\.meta\.url\)/g,
 };

@@ -12,7 +12,7 @@ const root = fileURLToPath(rootUrl);
 it('the source files have no import cycles', () => {
   const files: string[] = layers.flatMap((dir) =>
     readdirSync(join(root, dir), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.ts') && !name.startsWith('node_modules'))
+      .filter((name) => /\.tsx?$/.test(name) && !name.startsWith('node_modules'))
       .map((name) => posix.join(dir, ...name.split(sep))),
   );
   const graph = new ImportGraph(root, ['static', 'dynamic', 'type']);
@@ -20,5 +20,6 @@ it('the source files have no import cycles', () => {
   const findCycle = (file: string): string[] =>
     [...reached.get(file)].filter((other) => reached.get(other)?.has(file) === true);
   expect(reached.get('cluster/index.ts')).toContain('store/kv.ts');
+  expect(reached.get('console/ui/main.tsx')).toContain('console/ui/lab/lab-dialog.tsx');
   expect(files.map(findCycle).filter((cycle) => cycle.length > 1)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { LessonDrawer } from './components/lesson-drawer.tsx';
 import { Page, startConsole } from './start-console.tsx';
-import { isLabLink } from './state/open-lab.tsx';
+import { isLabLink } from './state/lab-link.ts';
 import { createUrlUpdater, openLinkedChallenge, restoreFromUrl } from './state/url-sync.tsx';
 
 const { app, lessons } = startConsole({

@@ -3,7 +3,7 @@ import { computed, effect, signal, untracked, type Signal } from '@preact/signal
 import { lessonFragment } from '../../console/lessons/lessons.ts';
 import { startConsole, type ConsoleState } from '../../console/ui/start-console.tsx';
 import { embedder } from '../../console/ui/state/embedder.tsx';
-import { isLabLink } from '../../console/ui/state/open-lab.tsx';
+import { isLabLink } from '../../console/ui/state/lab-link.ts';
 import { setServerConnection } from '../../console/ui/state/server-connection.tsx';
 import { errorMessage } from '../../runtime/text/error-message.ts';
 import type { Assets, MemberCount } from '../cluster/protocol.ts';

@@ -5,7 +5,7 @@ import { experiments } from '../../lab/experiments/experiments.ts';
 import { formatLink } from '../../lab/link.ts';
 import { positionBefore } from '../../lab/position.ts';
 import type { AppState } from '../state/app-state.tsx';
-import { isLabLink } from '../state/open-lab.tsx';
+import { isLabLink } from '../state/lab-link.ts';
 import { Button } from './buttons.tsx';
 import { Guide } from './guide.tsx';
 import { LabControls } from './lab-controls.ts';

@@ -1,8 +1,6 @@
 // Loads the Raft lab when it is first opened. No other module of the page imports it.
 import type { AppState } from './app-state.tsx';
-
-export const isLabLink = (fragment: string): boolean =>
-  new URLSearchParams(fragment.slice(1)).has('lab');
+import { isLabLink } from './lab-link.ts';
 
 const loadLab = () => import('../lab/lab-dialog.tsx');
 let lab: Awaited<ReturnType<typeof loadLab>> | undefined;

@@ -3,7 +3,7 @@
 import { challenges } from '../../lessons/challenges/challenges.ts';
 import type { LessonsState } from './lessons.tsx';
 import { views, type AppState } from './app-state.tsx';
-import { isLabLink } from './open-lab.tsx';
+import { isLabLink } from './lab-link.ts';
 import { buildPermalink, resolvePermalink } from './permalink.ts';
 
 const updateIntervalMs = 300;
