@@ -25,29 +25,25 @@ import { typeOf } from '../apiserver/schema/compile-type.ts';
 import type { ControllerContext } from './framework/types.ts';
 import { controllerIdentity } from './framework/client.ts';
 import type { ControllerApi } from './framework/controller-api.ts';
-import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import type { ListerReconciler } from './framework/reconcile/reconciler.ts';
 import { update } from './framework/reconcile/writes.ts';
 
 const maxCheckedKinds = 10;
 
-export const startAdmissionPolicyStatus = (context: ControllerContext): Promise<void> =>
-  startReconciler(context, {
-    kind: 'ValidatingAdmissionPolicy',
-    identity: controllerIdentity('validatingadmissionpolicy-status-controller'),
-    filter: (entry) => !isChecked(entry.read()),
-    reconcile: async (policy) => {
-      const expressionWarnings = await computeWarnings(
-        context.api,
-        getObject(policy, 'spec') ?? {},
-      );
-      const status = {
-        ...getObject(policy, 'status'),
-        observedGeneration: policy.metadata.generation,
-        typeChecking: expressionWarnings.length === 0 ? {} : { expressionWarnings },
-      };
-      return { writes: [update({ ...policy, status }, { subresource: 'status' })] };
-    },
-  });
+export const createAdmissionPolicyStatus = ({ api }: ControllerContext): ListerReconciler => ({
+  kind: 'ValidatingAdmissionPolicy',
+  identity: controllerIdentity('validatingadmissionpolicy-status-controller'),
+  filter: (entry) => !isChecked(entry.read()),
+  reconcile: async (policy) => {
+    const expressionWarnings = await computeWarnings(api, getObject(policy, 'spec') ?? {});
+    const status = {
+      ...getObject(policy, 'status'),
+      observedGeneration: policy.metadata.generation,
+      typeChecking: expressionWarnings.length === 0 ? {} : { expressionWarnings },
+    };
+    return { writes: [update({ ...policy, status }, { subresource: 'status' })] };
+  },
+});
 
 const isChecked = ({ metadata, ...policy }: KubeObject): boolean =>
   (metadata.generation ?? 0) <= getInt(getObject(policy, 'status'), 'observedGeneration');

@@ -11,6 +11,7 @@ import { caCommonName, frontProxyCaName } from '../apiserver/pki/pki.ts';
 import { runIncrementally } from '../runtime/scheduler/yield.ts';
 import type { ControllerContext } from './framework/types.ts';
 import { loopbackIdentity } from './framework/client.ts';
+import type { ListerReconciler } from './framework/reconcile/reconciler.ts';
 import { update } from './framework/reconcile/writes.ts';
 import { ensurePerNamespace } from './namespace/ensure-per-namespace.ts';
 
@@ -25,10 +26,13 @@ export const buildAuthenticationConfigMap = (data: Data): KubeObject => ({
   data: { ...data },
 });
 
-export async function startClusterAuthenticationTrust(context: ControllerContext): Promise<void> {
-  const { clock, signal, rootCa } = context;
-  if (rootCa === undefined) return;
-  await ensurePerNamespace(context, {
+export function createAuthenticationTrust({
+  clock,
+  signal,
+  rootCa,
+}: ControllerContext): ListerReconciler | undefined {
+  if (rootCa === undefined) return undefined;
+  return ensurePerNamespace({
     kind: 'ConfigMap',
     name: configMapRef.name,
     onlyIn: configMapRef.namespace,

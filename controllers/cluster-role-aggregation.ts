@@ -8,27 +8,25 @@ import { labelSelectorFrom } from '../apiserver/apimachinery/selectors/label-sel
 import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.ts';
 import type { StoredEntry } from '../apiserver/storage/cache/entry.ts';
 import { controllerIdentity } from './framework/client.ts';
-import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import type { ListerReconciler } from './framework/reconcile/reconciler.ts';
 import { apply } from './framework/reconcile/writes.ts';
-import type { ControllerContext } from './framework/types.ts';
 
 export const roleAggregationControllerName = 'clusterrole-aggregation-controller';
 
-export const startRoleAggregation = (context: ControllerContext): Promise<void> =>
-  startReconciler(context, {
-    kind: 'ClusterRole',
-    identity: controllerIdentity(roleAggregationControllerName),
-    filter: (entry) => selectorsOf(entry.read()).length > 0,
-    // Any aggregated role may select the role that changed.
-    watches: { ClusterRole: () => 'all' },
-    reconcile: async (role, { cluster }) => {
-      const rules = await collectRules(role, await cluster('ClusterRole').list());
-      if (equalJson([...getObjects(role, 'rules')], rules)) return {};
-      // Upstream then applies no rules at all, which leaves those of another manager.
-      if (rules.length === 0 && hasOwnRules(role)) return {};
-      return { writes: [apply(role, { rules })] };
-    },
-  });
+export const roleAggregation: ListerReconciler = {
+  kind: 'ClusterRole',
+  identity: controllerIdentity(roleAggregationControllerName),
+  filter: (entry) => selectorsOf(entry.read()).length > 0,
+  // Any aggregated role may select the role that changed.
+  watches: { ClusterRole: () => 'all' },
+  reconcile: async (role, { cluster }) => {
+    const rules = await collectRules(role, await cluster('ClusterRole').list());
+    if (equalJson([...getObjects(role, 'rules')], rules)) return {};
+    // Upstream then applies no rules at all, which leaves those of another manager.
+    if (rules.length === 0 && hasOwnRules(role)) return {};
+    return { writes: [apply(role, { rules })] };
+  },
+};
 
 async function collectRules(role: KubeObject, all: readonly StoredEntry[]): Promise<JsonObject[]> {
   const rulesByText = new Map<string, JsonObject>();

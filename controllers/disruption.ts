@@ -11,13 +11,13 @@ import {
 } from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   watch,
   watchChanges,
   type Event,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from './framework/reconcile/reconciler.ts';
 import { updateStatus } from './framework/reconcile/writes.ts';
 import { resolveCount } from './workloads/pods.ts';
@@ -122,7 +122,7 @@ function explainSelection(budget: Budget, pods: readonly Pod[], needsScale: bool
   return [warningEvent(budget, 'UnmanagedPods', message)];
 }
 
-export const disruptionController = reconcilerFor({
+export const disruptionController: Reconciler<'PodDisruptionBudget'> = {
   kind: 'PodDisruptionBudget',
   identity: 'disruption-controller',
   component: 'controllermanager',
@@ -137,4 +137,4 @@ export const disruptionController = reconcilerFor({
     ),
   ],
   reconcile: reconcileBudget,
-});
+};

@@ -9,10 +9,10 @@ import { getObject, getString } from '../apiserver/apimachinery/field-accessors.
 import type { InformerEvent } from '../apiserver/storage/informer.ts';
 import { controllerIdentity } from './framework/client.ts';
 import { resourceFor, type ListedKind } from './framework/listed-kinds.ts';
-import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import type { ListerReconciler } from './framework/reconcile/reconciler.ts';
 import { addFinalizer, removeFinalizer } from './framework/reconcile/writes.ts';
 import type { Controller, ControllerContext } from './framework/types.ts';
-import { mountsClaim, startClaimUsage } from './pvc-usage.ts';
+import { mountsClaim, createClaimUsage } from './pvc-usage.ts';
 
 interface Protection {
   readonly name: string;
@@ -47,23 +47,25 @@ const protections: readonly Protection[] = [
 
 export const protectionControllers: readonly Controller[] = protections.map((protection) => ({
   name: protection.name,
-  start: async (context) => {
-    await startProtection(context, protection);
-    const isForClaims = protection.kind === 'PersistentVolumeClaim';
-    if (isForClaims && context.api.release.isEnabled('PersistentVolumeClaimUnusedSinceTime'))
-      await startClaimUsage(context, controllerIdentity(protection.name));
-  },
+  reconcilers: [
+    (context) => createProtection(context, protection),
+    ({ api }) =>
+      protection.kind === 'PersistentVolumeClaim' &&
+      api.release.isEnabled('PersistentVolumeClaimUnusedSinceTime')
+        ? createClaimUsage(controllerIdentity(protection.name))
+        : undefined,
+  ],
 }));
 
 /** A new object cannot end a use, but an update or a deletion can. */
 const afterUpdateOrDeletion = ({ before }: InformerEvent) => (before === undefined ? [] : 'all');
 
-function startProtection(
-  context: ControllerContext,
+function createProtection(
+  { api }: ControllerContext,
   { name, kind, userKinds, uses }: Protection,
-): Promise<void> {
-  const finalizer = storageProtectionFinalizers[resourceFor(context.api, kind).plural] ?? '';
-  return startReconciler(context, {
+): ListerReconciler {
+  const finalizer = storageProtectionFinalizers[resourceFor(api, kind).plural] ?? '';
+  return {
     kind,
     identity: controllerIdentity(name),
     filter: ({ metadata: { deletionTimestamp, finalizers = [] } }) =>
@@ -85,5 +87,5 @@ function startProtection(
         }
       return { writes: [removeFinalizer(object, finalizer)] };
     },
-  });
+  };
 }

@@ -6,10 +6,8 @@ import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-ac
 import type { JsonObject, KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.ts';
 import { withCondition, type Objects } from '../apiserver/kinds/objects.ts';
 import type { InformerEvent } from '../apiserver/storage/informer.ts';
-import type { Identity } from './framework/reconcile/reconciler.ts';
-import { startReconciler, type Listers } from './framework/reconcile/start-reconciler.ts';
+import type { Identity, ListerReconciler, Listers } from './framework/reconcile/reconciler.ts';
 import { updateStatus } from './framework/reconcile/writes.ts';
-import type { ControllerContext } from './framework/types.ts';
 
 type Claim = Objects['PersistentVolumeClaim'];
 
@@ -62,18 +60,17 @@ const unused = {
   message: 'No pods are currently referencing this PVC',
 };
 
-export const startClaimUsage = (context: ControllerContext, identity: Identity): Promise<void> =>
-  startReconciler(context, {
-    kind: 'PersistentVolumeClaim',
-    identity,
-    // An earlier write would conflict with those that bind the claim.
-    filter: (entry) => getString(entry.read(), 'status', 'phase') === 'Bound',
-    watches: { Pod: claimKeysOf },
-    reconcile: async (listed, { cluster, now }) => {
-      // Safe because the reconciler lists claims, and a bound claim has a status.
-      const claim = listed as unknown as Claim;
-      const condition = (await isInUse(claim, cluster)) ? used : unused;
-      const conditions = withCondition(claim.status.conditions, condition, now);
-      return { writes: [updateStatus(claim, { ...claim.status, conditions })] };
-    },
-  });
+export const createClaimUsage = (identity: Identity): ListerReconciler => ({
+  kind: 'PersistentVolumeClaim',
+  identity,
+  // An earlier write would conflict with those that bind the claim.
+  filter: (entry) => getString(entry.read(), 'status', 'phase') === 'Bound',
+  watches: { Pod: claimKeysOf },
+  reconcile: async (listed, { cluster, now }) => {
+    // Safe because the reconciler lists claims, and a bound claim has a status.
+    const claim = listed as unknown as Claim;
+    const condition = (await isInUse(claim, cluster)) ? used : unused;
+    const conditions = withCondition(claim.status.conditions, condition, now);
+    return { writes: [updateStatus(claim, { ...claim.status, conditions })] };
+  },
+});

@@ -4,27 +4,29 @@ import { setMaxListeners } from 'node:events';
 import { systemNamespaces } from '../apiserver/bootstrap/bootstrap.ts';
 import { asSeedTemplate } from '../apiserver/bootstrap/seed.ts';
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.ts';
-import { tokenControllerName, startTokenController } from './service-account/token-controller.ts';
+import {
+  createTokenReconciler,
+  tokenControllerName,
+  watchDeletedTokens,
+} from './service-account/token-controller.ts';
 import {
   buildAuthenticationConfigMap,
-  startClusterAuthenticationTrust,
+  createAuthenticationTrust,
 } from './cluster-authentication-trust.ts';
-import { csrApproverName, startCsrApprover } from './certificates/csr-approver.ts';
-import { csrCleanerName, startCsrCleaner } from './certificates/csr-cleaner.ts';
-import { csrSignerName, startCsrSigner } from './certificates/csr-signer.ts';
-import {
-  podCertificateCleanerName,
-  startPodCertificateCleaner,
-} from './certificates/pod-certificate-cleaner.ts';
+import { createCsrApprover } from './certificates/csr-approver.ts';
+import { startCsrCleaner } from './certificates/csr-cleaner.ts';
+import { createCsrSigner } from './certificates/csr-signer.ts';
+import { createPodCertificateCleaner } from './certificates/pod-certificate-cleaner.ts';
 import {
   startTrustBundlePublisher,
   trustBundlePublisherName,
 } from './certificates/trust-bundle-publisher.ts';
 import { startCompactor } from './compactor.ts';
-import type { Controller, ControllerSettings } from './framework/types.ts';
+import type { Controller, ControllerContext, ControllerSettings } from './framework/types.ts';
 import { startCrdControllers } from './crd/crd-controllers.ts';
 import { eventCleanerName, startEventCleaner } from './event-ttl.ts';
-import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.ts';
+import { ensureDefaultFlowControl } from './flow-control/default-config-ensurer.ts';
+import { flowSchemaStatus } from './flow-control/schema-status.ts';
 import {
   garbageCollectorName,
   startGarbageCollector,
@@ -32,33 +34,35 @@ import {
 import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.ts';
 import {
   defaultServiceAccount,
-  startDefaultServiceAccounts,
+  serviceAccountController,
 } from './service-account/default-service-account.ts';
 import { startNamespaceDeletion } from './namespace/namespace-deletion.ts';
-import { buildRootCaConfigMap, startRootCaPublisher } from './namespace/root-ca-publisher.ts';
-import {
-  legacyTokenCleanerName,
-  startLegacyTokenCleaner,
-} from './service-account/legacy-token-cleaner.ts';
-import { startAdmissionPolicyStatus } from './admission-policy-status.ts';
+import { buildRootCaConfigMap, createRootCaPublisher } from './namespace/root-ca-publisher.ts';
+import { startLegacyTokenCleaner } from './service-account/legacy-token-cleaner.ts';
+import { createAdmissionPolicyStatus } from './admission-policy-status.ts';
 import { quotaControllerName, startResourceQuotas } from './resource-quota/resource-quotas.ts';
-import { roleAggregationControllerName, startRoleAggregation } from './cluster-role-aggregation.ts';
-import { serviceCidrControllerName, startServiceCidrs } from './service-cidrs.ts';
+import { roleAggregationControllerName, roleAggregation } from './cluster-role-aggregation.ts';
+import { createServiceCidrController } from './service-cidrs.ts';
 import { startServiceAllocationRepair } from './service-allocations.ts';
 import { protectionControllers } from './pvc-pv-protection.ts';
 import { startRbacReconciler } from './rbac-reconciler.ts';
 import { startKubernetesService, startSystemNamespaces } from './system-objects.ts';
-import { startBootstrapTokenCleaner } from './bootstrap-token-cleaner.ts';
+import { bootstrapTokenCleaner } from './bootstrap-token-cleaner.ts';
 import {
   storageVersionMigratorName,
   startStorageMigrations,
 } from './storage-version-migration/storage-migration.ts';
 import type { ControllerApi } from './framework/controller-api.ts';
+import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import { sleep } from '../runtime/time/clock.ts';
 
 const inSystemNamespaces = (build: (namespace: string) => KubeObject): KubeObject[] =>
   systemNamespaces.map(({ metadata }) => build(metadata.name ?? ''));
 
 const systemServiceAccounts = inSystemNamespaces(defaultServiceAccount).map(asSeedTemplate);
+
+/** Keeps the APF controllers out of server startup, when bootstrap has just written the defaults. */
+const flowControlDelayMs = 500;
 
 const controllers: readonly Controller[] = [
   { name: 'definitions', start: startCrdControllers, isCore: true },
@@ -67,41 +71,53 @@ const controllers: readonly Controller[] = [
   { name: 'rbac-defaults', start: startRbacReconciler, isCore: true },
   {
     name: 'authentication-info',
-    start: startClusterAuthenticationTrust,
+    reconcilers: [createAuthenticationTrust],
     isCore: true,
     watchesLargeKind: true,
     seeds: ({ rootCa }) =>
       rootCa === undefined ? [] : [buildAuthenticationConfigMap(rootCa.authenticationInfo)],
   },
-  { name: 'flow-control', start: startFlowControl, isCore: true },
+  {
+    name: 'flow-control',
+    start: ensureDefaultFlowControl,
+    startDelayMs: flowControlDelayMs,
+    isCore: true,
+  },
   { name: 'service-claims', start: startServiceAllocationRepair, isCore: true },
   { name: 'namespace', start: startNamespaceDeletion },
   { name: garbageCollectorName, start: startGarbageCollector },
   {
     name: 'serviceaccount-controller',
-    start: startDefaultServiceAccounts,
+    reconcilers: [serviceAccountController],
     seeds: () => systemServiceAccounts,
   },
   {
     name: 'root-ca-certificate-publisher-controller',
-    start: startRootCaPublisher,
+    reconcilers: [createRootCaPublisher],
     seeds: ({ rootCa }) =>
       rootCa === undefined
         ? []
         : inSystemNamespaces((name) => buildRootCaConfigMap(name, rootCa.bundle)),
   },
-  { name: tokenControllerName, start: startTokenController },
-  { name: 'token-cleaner-controller', start: startBootstrapTokenCleaner },
-  { name: legacyTokenCleanerName, start: startLegacyTokenCleaner },
-  { name: 'validatingadmissionpolicy-status-controller', start: startAdmissionPolicyStatus },
-  { name: 'flowschema-status-controller', start: startFlowSchemaStatus },
-  { name: roleAggregationControllerName, start: startRoleAggregation },
-  { name: csrSignerName, start: startCsrSigner },
-  { name: csrApproverName, start: startCsrApprover },
-  { name: csrCleanerName, start: startCsrCleaner },
-  { name: podCertificateCleanerName, start: startPodCertificateCleaner },
+  { name: tokenControllerName, reconcilers: [createTokenReconciler], start: watchDeletedTokens },
+  { name: 'token-cleaner-controller', reconcilers: [bootstrapTokenCleaner] },
+  { name: 'legacy-serviceaccount-token-cleaner-controller', start: startLegacyTokenCleaner },
+  {
+    name: 'validatingadmissionpolicy-status-controller',
+    reconcilers: [createAdmissionPolicyStatus],
+  },
+  {
+    name: 'flowschema-status-controller',
+    reconcilers: [flowSchemaStatus],
+    startDelayMs: flowControlDelayMs,
+  },
+  { name: roleAggregationControllerName, reconcilers: [roleAggregation] },
+  { name: 'certificatesigningrequest-signing-controller', reconcilers: [createCsrSigner] },
+  { name: 'certificatesigningrequest-approving-controller', reconcilers: [createCsrApprover] },
+  { name: 'certificatesigningrequest-cleaner-controller', start: startCsrCleaner },
+  { name: 'podcertificaterequest-cleaner-controller', reconcilers: [createPodCertificateCleaner] },
   { name: trustBundlePublisherName, start: startTrustBundlePublisher },
-  { name: serviceCidrControllerName, start: startServiceCidrs },
+  { name: 'service-cidr-controller', reconcilers: [createServiceCidrController] },
   ...protectionControllers,
   { name: quotaControllerName, start: startResourceQuotas },
   { name: storageVersionMigratorName, start: startStorageMigrations },
@@ -139,20 +155,34 @@ export async function startControllers(
   const { clock } = api;
   // Each controller adds a listener.
   setMaxListeners(0, signal);
-  const starting = selected.map(({ name, start }) => {
+  const starting = selected.map((controller) => {
     const report = (error: unknown, about?: string): void => {
       // Errors caused by shutdown are not reported.
-      if (!signal.aborted) options.report?.(name, error, about);
+      if (!signal.aborted) options.report?.(controller.name, error, about);
     };
-    const begin = async (term: AbortSignal): Promise<void> =>
-      start({
-        ...options,
-        api: api.fencedBy(leadership.fence()),
-        clock,
-        signal: term,
-        report,
-      });
+    const begin = async (term: AbortSignal): Promise<void> => {
+      const fenced = api.fencedBy(leadership.fence());
+      const context = { ...options, api: fenced, clock, signal: term, report };
+      if (controller.startDelayMs === undefined) await startController(controller, context);
+      else
+        void sleep(clock, controller.startDelayMs, term).then(() =>
+          term.aborted ? undefined : startController(controller, context),
+        );
+    };
     return runWhileLeader({ leadership, clock, signal, start: begin, onError: report });
   });
   await Promise.all(starting);
+}
+
+async function startController(
+  { reconcilers = [], start }: Controller,
+  context: ControllerContext,
+): Promise<void> {
+  const startReconcilers = async (): Promise<void> => {
+    for (const each of reconcilers) {
+      const reconciler = typeof each === 'function' ? each(context) : each;
+      if (reconciler !== undefined) await startReconciler(context, reconciler);
+    }
+  };
+  await Promise.all([startReconcilers(), start?.(context)]);
 }

@@ -12,11 +12,9 @@ import { getStrings } from '../apiserver/apimachinery/field-accessors.ts';
 import type { StoredEntry } from '../apiserver/storage/cache/entry.ts';
 import { controllerIdentity, whileUnchanged } from './framework/client.ts';
 import { resourceFor } from './framework/listed-kinds.ts';
-import { startReconciler } from './framework/reconcile/start-reconciler.ts';
+import type { ListerReconciler } from './framework/reconcile/reconciler.ts';
 import { addFinalizer, removeFinalizer, updateCopy } from './framework/reconcile/writes.ts';
 import type { ControllerContext } from './framework/types.ts';
-
-export const serviceCidrControllerName = 'service-cidr-controller';
 
 const ready: Condition = {
   type: 'Ready',
@@ -32,9 +30,9 @@ const inUse: Condition = {
     'There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR',
 };
 
-export function startServiceCidrs(context: ControllerContext): Promise<void> {
-  const resource = resourceFor(context.api, 'ServiceCIDR');
-  return startReconciler(context, {
+export function createServiceCidrController({ api }: ControllerContext): ListerReconciler {
+  const resource = resourceFor(api, 'ServiceCIDR');
+  return {
     kind: 'ServiceCIDR',
     identity: controllerIdentity('service-cidrs-controller'),
     watches: {
@@ -62,7 +60,7 @@ export function startServiceCidrs(context: ControllerContext): Promise<void> {
         others.map((entry) => whileUnchanged(resource, entry.name, entry));
       return { writes: [{ ...removeFinalizer(cidr, serviceCidrFinalizer), preconditions }] };
     },
-  });
+  };
 }
 
 const isTerminating = (entry: StoredEntry): boolean =>

@@ -20,6 +20,7 @@ import {
 } from '../controllers/framework/reconcile/shared-informers.ts';
 import type { SimulatedClock } from '../controllers/framework/reconcile/simulated-clock.ts';
 import type { Write } from '../controllers/framework/reconcile/writes.ts';
+import { toKeyReconciler } from './key-reconciler.ts';
 
 /** Reconcilers create no Pod while the cluster has this many, which bounds the server's memory. */
 const maxPods = 20_000;
@@ -112,9 +113,10 @@ export class ControllerManager {
     }
   };
 
-  #add(name: string, reconciler: Reconciler): void {
+  #add(name: string, definition: Reconciler): void {
     const { api, clock, signal, report } = this.#deps;
-    const { isHeartbeat = false } = reconciler;
+    const { isHeartbeat = false } = definition;
+    const reconciler = toKeyReconciler(definition);
     const runner = new Runner<ClusterView>(reconciler, {
       api,
       cluster: this.cache,

@@ -3,7 +3,6 @@ import { formatMicroTime } from '../apiserver/apimachinery/time.ts';
 import { findCondition, withCondition, type Node } from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   type ReconcileContext,
   type Reconciler,
   type Result,
@@ -19,6 +18,7 @@ import {
   nodeNameAt,
 } from './nodes.ts';
 import type { Release } from '../apiserver/releases/release.ts';
+import type { SimulationSettings } from './settings.ts';
 
 export const leaseNamespace = 'kube-node-lease';
 const leaseDurationSeconds = 40;
@@ -69,27 +69,27 @@ export function renewLease(node: Node, { cluster, nowMs }: ReconcileContext): Re
 
 const asKubelet = { kind: 'Node', identity: kubeletIdentity, filter: isKubeletRunning } as const;
 
-export const createNodeStatusReporter = (release: Release): Reconciler =>
-  reconcilerFor({
-    ...asKubelet,
-    reconcile: (node, context) => reportNodeStatus(node, context, release),
-  });
+export const createNodeStatusReporter = ({ release }: SimulationSettings): Reconciler<'Node'> => ({
+  ...asKubelet,
+  reconcile: (node, context) => reportNodeStatus(node, context, release),
+});
 
-export const nodeLeaseRenewer = reconcilerFor({
+export const nodeLeaseRenewer: Reconciler<'Node'> = {
   ...asKubelet,
   reconcile: renewLease,
   isHeartbeat: true,
-});
+};
 
 /** Deletes the Nodes that are left from a start with a higher --simulated-nodes. */
-export const createSurplusNodeRemover = (nodeCount: number): Reconciler =>
-  reconcilerFor({
-    kind: 'Node',
-    identity: 'node-controller',
-    filter: (node) => {
-      const index = Number(node.metadata.annotations?.[indexAnnotation]);
-      // A user's copy of a simulated Node has the annotation too, but another name.
-      return index > nodeCount && node.metadata.name === nodeNameAt(index) && isSimulatedNode(node);
-    },
-    reconcile: (node) => ({ writes: [remove(node)] }),
-  });
+export const createSurplusNodeRemover = ({
+  nodeCount,
+}: SimulationSettings): Reconciler<'Node'> => ({
+  kind: 'Node',
+  identity: 'node-controller',
+  filter: (node) => {
+    const index = Number(node.metadata.annotations?.[indexAnnotation]);
+    // A user's copy of a simulated Node has the annotation too, but another name.
+    return index > nodeCount && node.metadata.name === nodeNameAt(index) && isSimulatedNode(node);
+  },
+  reconcile: (node) => ({ writes: [remove(node)] }),
+});

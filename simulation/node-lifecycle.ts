@@ -3,10 +3,10 @@
 import { findCondition, isPodReady, withCondition, type Node } from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../controllers/framework/reconcile/reconciler.ts';
 import { update, updateStatus, type Write } from '../controllers/framework/reconcile/writes.ts';
 import { healthyConditions, isKubeletRunning, isSimulatedNode } from './nodes.ts';
@@ -85,8 +85,8 @@ function updateTaints(node: Node, now: string): Write | undefined {
   return taints === old ? undefined : update({ ...node, spec: { ...node.spec, taints } });
 }
 
-export const nodeLifecycleController = reconcilerFor({
+export const nodeLifecycleController: Reconciler<'Node'> = {
   kind: 'Node',
   identity: 'node-controller',
   reconcile: reconcileNodeLifecycle,
-});
+};

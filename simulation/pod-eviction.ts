@@ -12,7 +12,6 @@ import {
 } from '../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   watch,
   watchChanges,
   type Reconciler,
@@ -54,13 +53,13 @@ function toleranceOf({ spec }: Pod, taints: readonly Taint[]): Tolerance {
   return { type: 'limited', durationMs: Math.min(...limitsInSeconds) * 1000 };
 }
 
-export function createTaintEvictionController(): Reconciler {
+export function createTaintEvictionController(): Reconciler<'Node'> {
   /**
    * The eviction times of each Node's Pods with a limited tolerance, by UID. A toleration counts from when the Pod and the
    * taint are first seen together, whatever the taint's `timeAdded`.
    */
   const schedules = new Map<string, ReadonlyMap<string, number>>();
-  return reconcilerFor({
+  return {
     kind: 'Node',
     identity: 'node-controller',
     component: 'taint-eviction-controller',
@@ -111,7 +110,7 @@ export function createTaintEvictionController(): Reconciler {
         requeueAtMs: nextAfter(nowMs, [...schedule.values()]),
       };
     },
-  });
+  };
 }
 
 /** Returns Infinity if no time is in the future, which `requeueAtMs` takes as no requeue. */
@@ -143,18 +142,18 @@ function forceDelete(pods: readonly Pod[], statusOf: (pod: Pod) => Pod['status']
 }
 
 /** Fails a Pod that was deleted before it had a Node. Its Job may be waiting for a final phase. */
-export const unscheduledPodCollector = reconcilerFor({
+export const unscheduledPodCollector: Reconciler<'Pod'> = {
   kind: 'Pod',
   identity: 'pod-garbage-collector',
   filter: (pod) => pod.spec.nodeName === undefined && isTerminating(pod),
   reconcile: (pod) => ({ writes: forceDelete([pod], () => ({})) }),
-});
+};
 
 /** Deletes the Pods whose termination no kubelet will confirm. */
-export function createPodGarbageCollector(): Reconciler {
+export function createPodGarbageCollector(): Reconciler<'Node'> {
   /** When to delete the started Pods of each missing Node. A simulated Node has no grace period. */
   const deadlines = new Map<string, number>();
-  return reconcilerFor({
+  return {
     kind: 'Node',
     identity: 'pod-garbage-collector',
     watches: [
@@ -188,5 +187,5 @@ export function createPodGarbageCollector(): Reconciler {
         requeueAtMs: nextAfter(nowMs, pods.map(deleteAtMs)),
       };
     },
-  });
+  };
 }

@@ -38,42 +38,46 @@ import { createScheduler } from './scheduler/scheduler.ts';
 import type { SimulationSettings } from './settings.ts';
 
 export interface SimulatedController {
-  /** The name used in --controllers. Several rows can share one. */
+  /** The name used in --controllers. */
   readonly name: string;
   /** A function is called at the start of each leadership term and after each reset. */
-  readonly reconciler: Reconciler | ((settings: SimulationSettings) => Reconciler);
+  readonly reconcilers: readonly (Reconciler | ((settings: SimulationSettings) => Reconciler))[];
   /** Objects to create at startup if they are missing. They must include all defaults. */
   readonly seeds?: readonly KubeObject[];
 }
 
 export const simulatedControllers: readonly SimulatedController[] = [
-  { name: 'kube-scheduler', reconciler: createScheduler },
-  { name: 'kubelet', reconciler: createKubelet },
-  { name: 'node-heartbeat', reconciler: ({ release }) => createNodeStatusReporter(release) },
-  { name: 'node-heartbeat', reconciler: nodeLeaseRenewer },
-  { name: 'node-heartbeat', reconciler: ({ nodeCount }) => createSurplusNodeRemover(nodeCount) },
-  { name: 'node-lifecycle-controller', reconciler: nodeLifecycleController },
-  { name: 'deployment-controller', reconciler: deploymentController },
-  { name: 'replicaset-controller', reconciler: replicaSetController },
-  { name: 'replicationcontroller-controller', reconciler: replicationController },
-  { name: 'statefulset-controller', reconciler: statefulSetController },
-  { name: 'daemonset-controller', reconciler: daemonSetController },
-  { name: 'job-controller', reconciler: jobController },
-  { name: 'job-controller', reconciler: jobFinalizerRemover },
-  { name: 'ttl-after-finished-controller', reconciler: ttlAfterFinishedController },
-  { name: 'cronjob-controller', reconciler: cronJobController },
-  { name: 'endpoints-controller', reconciler: createEndpointsController },
-  { name: 'endpointslice-controller', reconciler: endpointSliceController },
-  { name: 'service-lb-controller', reconciler: loadBalancerController },
-  { name: 'ingress-controller', reconciler: ingressController, seeds: ingressSeeds },
-  { name: 'persistentvolume-binder-controller', reconciler: claimBinder },
-  { name: 'persistentvolume-binder-controller', reconciler: volumeReleaser },
-  { name: 'ephemeral-volume-controller', reconciler: ephemeralVolumeController },
-  { name: 'volume-provisioner', reconciler: createProvisioner, seeds: provisionerSeeds },
-  { name: 'volume-provisioner', reconciler: volumeDeleter },
-  { name: 'horizontal-pod-autoscaler-controller', reconciler: createAutoscaler },
-  { name: 'disruption-controller', reconciler: disruptionController },
-  { name: 'taint-eviction-controller', reconciler: createTaintEvictionController },
-  { name: 'pod-garbage-collector-controller', reconciler: createPodGarbageCollector },
-  { name: 'pod-garbage-collector-controller', reconciler: unscheduledPodCollector },
+  { name: 'kube-scheduler', reconcilers: [createScheduler] },
+  { name: 'kubelet', reconcilers: [createKubelet] },
+  {
+    name: 'node-heartbeat',
+    reconcilers: [createNodeStatusReporter, nodeLeaseRenewer, createSurplusNodeRemover],
+  },
+  { name: 'node-lifecycle-controller', reconcilers: [nodeLifecycleController] },
+  { name: 'deployment-controller', reconcilers: [deploymentController] },
+  { name: 'replicaset-controller', reconcilers: [replicaSetController] },
+  { name: 'replicationcontroller-controller', reconcilers: [replicationController] },
+  { name: 'statefulset-controller', reconcilers: [statefulSetController] },
+  { name: 'daemonset-controller', reconcilers: [daemonSetController] },
+  { name: 'job-controller', reconcilers: [jobController, jobFinalizerRemover] },
+  { name: 'ttl-after-finished-controller', reconcilers: [ttlAfterFinishedController] },
+  { name: 'cronjob-controller', reconcilers: [cronJobController] },
+  { name: 'endpoints-controller', reconcilers: [createEndpointsController] },
+  { name: 'endpointslice-controller', reconcilers: [endpointSliceController] },
+  { name: 'service-lb-controller', reconcilers: [loadBalancerController] },
+  { name: 'ingress-controller', reconcilers: [ingressController], seeds: ingressSeeds },
+  { name: 'persistentvolume-binder-controller', reconcilers: [claimBinder, volumeReleaser] },
+  { name: 'ephemeral-volume-controller', reconcilers: [ephemeralVolumeController] },
+  {
+    name: 'volume-provisioner',
+    reconcilers: [createProvisioner, volumeDeleter],
+    seeds: provisionerSeeds,
+  },
+  { name: 'horizontal-pod-autoscaler-controller', reconcilers: [createAutoscaler] },
+  { name: 'disruption-controller', reconcilers: [disruptionController] },
+  { name: 'taint-eviction-controller', reconcilers: [createTaintEvictionController] },
+  {
+    name: 'pod-garbage-collector-controller',
+    reconcilers: [createPodGarbageCollector, unscheduledPodCollector],
+  },
 ];

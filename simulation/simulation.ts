@@ -153,10 +153,11 @@ export class Simulation {
     this.#manager = manager;
     term.addEventListener('abort', () => (this.#manager = undefined));
     const starting = manager.start(
-      this.#controllers.map(({ name, reconciler }) => [
-        name,
-        typeof reconciler === 'function' ? reconciler(this.settings) : reconciler,
-      ]),
+      this.#controllers.flatMap(({ name, reconcilers }) =>
+        reconcilers.map(
+          (each) => [name, typeof each === 'function' ? each(this.settings) : each] as const,
+        ),
+      ),
     );
     this.#started = starting.catch(() => undefined);
     return starting;

@@ -17,7 +17,6 @@ import {
 } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   watch,
   watchChanges,
@@ -281,9 +280,13 @@ function autoscalersOfPods(pods: readonly Pod[], cluster: ClusterView): string[]
   return [...new Set(targets)].flatMap((target) => autoscalersOf(target, cluster)).sort();
 }
 
-export function createAutoscaler({ podUsage }: { readonly podUsage: PodUsage }): Reconciler {
+export function createAutoscaler({
+  podUsage,
+}: {
+  readonly podUsage: PodUsage;
+}): Reconciler<'HorizontalPodAutoscaler'> {
   const states = new Map<string, AutoscalerContext['state']>();
-  return reconcilerFor({
+  return {
     kind: 'HorizontalPodAutoscaler',
     identity: 'horizontal-pod-autoscaler',
     watches: [
@@ -309,5 +312,5 @@ export function createAutoscaler({ podUsage }: { readonly podUsage: PodUsage }):
       states.delete(keyFor(namespace, name));
       return {};
     },
-  });
+  };
 }

@@ -10,7 +10,7 @@ import {
 } from '../../apiserver/kinds/validation/kubelet-certificate.ts';
 import { kubeletClientSigner } from '../../apiserver/kinds/validation/signer-name.ts';
 import { controllerIdentity } from '../framework/client.ts';
-import { startReconciler } from '../framework/reconcile/start-reconciler.ts';
+import type { ListerReconciler } from '../framework/reconcile/reconciler.ts';
 import { update } from '../framework/reconcile/writes.ts';
 import type { ControllerContext } from '../framework/types.ts';
 import {
@@ -21,40 +21,37 @@ import {
 } from './csr-helpers.ts';
 import { validateCsrForSigner } from './signers.ts';
 
-export const csrApproverName = 'certificatesigningrequest-approving-controller';
-
 const messages: Readonly<Record<CsrApprovalSubresource, string>> = {
   selfnodeclient: 'Auto approving self kubelet client certificate after SubjectAccessReview.',
   nodeclient: 'Auto approving kubelet client certificate after SubjectAccessReview.',
 };
 
-export const startCsrApprover = (context: ControllerContext): Promise<void> =>
-  startReconciler(context, {
-    kind: 'CertificateSigningRequest',
-    identity: controllerIdentity(certificateControllerAccount),
-    concurrency: 8,
-    filter: (entry) => isPendingKubeletCsr(entry.read()),
-    reconcile: async (csr, { now }) => {
-      const x509Request = parseX509Request(csr);
-      if (x509Request === undefined) return {};
-      const usages = getStrings(csr, 'spec', 'usages');
-      if (validateCsrForSigner(kubeletClientSigner, x509Request, usages) !== undefined) return {};
-      const user = requesterOf(csr);
-      for (const subresource of csrApprovalSubresources(user.name, x509Request)) {
-        const decision = await context.api.authorizer.authorize(attributesOf(user, subresource));
-        if (!decision.allowed) continue;
-        const approved = {
-          type: 'Approved',
-          reason: 'AutoApproved',
-          message: messages[subresource],
-        };
-        return {
-          writes: [update(withCsrCondition(csr, approved, now), { subresource: 'approval' })],
-        };
-      }
-      return {};
-    },
-  });
+export const createCsrApprover = ({ api }: ControllerContext): ListerReconciler => ({
+  kind: 'CertificateSigningRequest',
+  identity: controllerIdentity(certificateControllerAccount),
+  concurrency: 8,
+  filter: (entry) => isPendingKubeletCsr(entry.read()),
+  reconcile: async (csr, { now }) => {
+    const x509Request = parseX509Request(csr);
+    if (x509Request === undefined) return {};
+    const usages = getStrings(csr, 'spec', 'usages');
+    if (validateCsrForSigner(kubeletClientSigner, x509Request, usages) !== undefined) return {};
+    const user = requesterOf(csr);
+    for (const subresource of csrApprovalSubresources(user.name, x509Request)) {
+      const decision = await api.authorizer.authorize(attributesOf(user, subresource));
+      if (!decision.allowed) continue;
+      const approved = {
+        type: 'Approved',
+        reason: 'AutoApproved',
+        message: messages[subresource],
+      };
+      return {
+        writes: [update(withCsrCondition(csr, approved, now), { subresource: 'approval' })],
+      };
+    }
+    return {};
+  },
+});
 
 const isPendingKubeletCsr = (csr: KubeObject): boolean =>
   getString(csr, 'spec', 'signerName') === kubeletClientSigner &&

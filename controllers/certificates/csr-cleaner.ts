@@ -13,8 +13,6 @@ import { anyVersion } from '../framework/controller-api.ts';
 import { resourceFor } from '../framework/listed-kinds.ts';
 import { runPeriodically } from '../framework/periodic.ts';
 
-export const csrCleanerName = 'certificatesigningrequest-cleaner-controller';
-
 const pendingTtlMs = 24 * hourMs;
 
 export function startCsrCleaner(context: ControllerContext): void {

@@ -3,7 +3,7 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
 import { parseCsr, type CertificateRequest } from '../../apiserver/pki/csr.ts';
-import type { Listed } from '../framework/reconcile/start-reconciler.ts';
+import type { Listed } from '../framework/reconcile/reconciler.ts';
 
 /** The ServiceAccount of all three controllers. */
 export const certificateControllerAccount = 'certificate-controller';

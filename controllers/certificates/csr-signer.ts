@@ -20,11 +20,9 @@ import {
   withCsrCondition,
 } from './csr-helpers.ts';
 import { validateCsrForSigner, signers } from './signers.ts';
-import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.ts';
+import type { Listed, ListerReconciler } from '../framework/reconcile/reconciler.ts';
 import { update } from '../framework/reconcile/writes.ts';
 import type { CsrSigner } from '../../apiserver/pki/pki.ts';
-
-export const csrSignerName = 'certificatesigningrequest-signing-controller';
 
 const yearSeconds = 365 * 24 * 3600;
 /** Certificates are backdated to tolerate clock skew on the verifying side. */
@@ -32,10 +30,9 @@ const backdateMs = 5 * 60 * 1000;
 /** As in kube-controller-manager, the backdating counts toward a lifetime of at least this length. */
 const longLifetimeMs = 8 * 3600 * 1000;
 
-export async function startCsrSigner(context: ControllerContext): Promise<void> {
-  const { csrSigner } = context;
-  if (csrSigner === undefined) return;
-  await startReconciler(context, {
+export function createCsrSigner({ csrSigner }: ControllerContext): ListerReconciler | undefined {
+  if (csrSigner === undefined) return undefined;
+  return {
     kind: 'CertificateSigningRequest',
     identity: controllerIdentity(certificateControllerAccount),
     concurrency: 8,
@@ -43,7 +40,7 @@ export async function startCsrSigner(context: ControllerContext): Promise<void> 
     reconcile: async (csr, time) => ({
       writes: [update(await signOrFail(csr, csrSigner, time), { subresource: 'status' })],
     }),
-  });
+  };
 }
 
 const needsSigning = (csr: KubeObject): boolean =>

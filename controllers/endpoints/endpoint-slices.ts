@@ -9,12 +9,12 @@ import {
   type Objects,
 } from '../../apiserver/kinds/objects.ts';
 import {
-  reconcilerFor,
   warningEvent,
   watch,
   watchChanges,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../framework/reconcile/reconciler.ts';
 import { create, remove, update, type Write } from '../framework/reconcile/writes.ts';
 import {
@@ -171,7 +171,7 @@ function writeSlice(
   return create({ ...type, metadata, addressType, ports, endpoints }, { onFailure });
 }
 
-export const endpointSliceController = reconcilerFor({
+export const endpointSliceController: Reconciler<'Service'> = {
   kind: 'Service',
   identity: 'endpointslice-controller',
   component: 'endpoint-slice-controller',
@@ -188,4 +188,4 @@ export const endpointSliceController = reconcilerFor({
     ),
   ],
   reconcile: reconcileSlices,
-});
+};

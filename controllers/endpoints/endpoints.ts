@@ -4,7 +4,6 @@ import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
 import type { ClusterView } from '../framework/reconcile/object-cache.ts';
 import { isTerminating } from '../../apiserver/kinds/objects.ts';
 import {
-  reconcilerFor,
   warningEvent,
   watchChanges,
   type ReconcileContext,
@@ -106,13 +105,13 @@ function reconcileEndpoints(service: Service, { cluster, now }: ReconcileContext
   };
 }
 
-export function createEndpointsController(): Reconciler {
+export function createEndpointsController(): Reconciler<'Service'> {
   /**
    * The UIDs of the Endpoints whose Service was deleted, by key. Other Endpoints that a user wrote
    * are kept without a Service, because it may not have been created yet.
    */
   const abandoned = new Map<string, string>();
-  return reconcilerFor({
+  return {
     kind: 'Service',
     identity,
     filter: hasSelector,
@@ -139,5 +138,5 @@ export function createEndpointsController(): Reconciler {
         labels?.[managedByLabel] === identity || abandoned.get(keyOf(endpoints)) === uid;
       return isLeftOver ? { writes: [remove(endpoints)] } : {};
     },
-  });
+  };
 }

@@ -9,6 +9,7 @@ import type { Clock } from '../../runtime/time/clock.ts';
 import type { AggregatedApis } from './aggregated-apis.ts';
 import type { ControllerApi } from './controller-api.ts';
 import type { CollectorHandle } from './collector-handle.ts';
+import type { ListerReconciler } from './reconcile/reconciler.ts';
 
 export interface Controller {
   /** The name used in --controllers. */
@@ -23,8 +24,18 @@ export interface Controller {
    * does not wait for it there.
    */
   readonly watchesLargeKind?: boolean;
-  /** Starts the controller. Resolves once its informers have synced. */
-  readonly start: (context: ControllerContext) => Promise<void> | void;
+  /** Delays the start in each term. Nothing then waits for the controller. */
+  readonly startDelayMs?: number;
+  /**
+   * They start one after the other. A function is called in each leadership term, and returns
+   * undefined if this server does not need its reconciler.
+   */
+  readonly reconcilers?: readonly (
+    | ListerReconciler
+    | ((context: ControllerContext) => ListerReconciler | undefined)
+  )[];
+  /** Starts the work that a reconciler cannot do. Resolves once its informers have synced. */
+  readonly start?: (context: ControllerContext) => Promise<void> | void;
   /**
    * The objects that the controller would create in a new cluster. They are written during
    * bootstrap.

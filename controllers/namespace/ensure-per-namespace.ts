@@ -1,16 +1,14 @@
-// Starts a reconciler that maintains one object with a fixed name in every namespace. It reconciles
+// Defines a reconciler that maintains one object with a fixed name in every namespace. It reconciles
 // whenever a namespace or that object changes.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.ts';
 import type { InformerEvent } from '../../apiserver/storage/informer.ts';
 import {
   readListed,
-  startReconciler,
   type Listed,
   type ListerReconciler,
-} from '../framework/reconcile/start-reconciler.ts';
+} from '../framework/reconcile/reconciler.ts';
 import { create, type Write } from '../framework/reconcile/writes.ts';
-import type { ControllerContext } from '../framework/types.ts';
 import { anyVersion } from '../framework/controller-api.ts';
 
 export interface PerNamespaceObject extends Pick<
@@ -26,13 +24,17 @@ export interface PerNamespaceObject extends Pick<
   readonly correct?: (found: Listed) => Promise<Write | undefined> | Write | undefined;
 }
 
-export function ensurePerNamespace(
-  context: ControllerContext,
-  { kind, name, onlyIn, build, correct, ...options }: PerNamespaceObject,
-): Promise<void> {
+export function ensurePerNamespace({
+  kind,
+  name,
+  onlyIn,
+  build,
+  correct,
+  ...options
+}: PerNamespaceObject): ListerReconciler {
   const suffix = `/${name}`;
   const isActive = (entry: StoredEntry): boolean => entry.field('status.phase') !== 'Terminating';
-  return startReconciler(context, {
+  return {
     ...options,
     kind: 'Namespace',
     concurrency: 8,
@@ -44,5 +46,5 @@ export function ensurePerNamespace(
       const found = await cluster(kind).get(namespace + suffix, anyVersion);
       return { writes: [found ? await correct?.(readListed(found)) : create(build(namespace))] };
     },
-  });
+  };
 }

@@ -4,6 +4,7 @@
 import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { controllerIdentity } from '../framework/client.ts';
+import type { ListerReconciler } from '../framework/reconcile/reconciler.ts';
 import { update } from '../framework/reconcile/writes.ts';
 import type { ControllerContext } from '../framework/types.ts';
 import { ensurePerNamespace } from './ensure-per-namespace.ts';
@@ -20,10 +21,9 @@ export const buildRootCaConfigMap = (namespace: string, bundle: string): KubeObj
   data: { 'ca.crt': bundle },
 });
 
-export async function startRootCaPublisher(context: ControllerContext): Promise<void> {
-  const { rootCa } = context;
-  if (rootCa === undefined) return;
-  await ensurePerNamespace(context, {
+export function createRootCaPublisher({ rootCa }: ControllerContext): ListerReconciler | undefined {
+  if (rootCa === undefined) return undefined;
+  return ensurePerNamespace({
     kind: 'ConfigMap',
     name,
     identity: controllerIdentity('root-ca-cert-publisher'),

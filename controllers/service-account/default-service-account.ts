@@ -2,7 +2,6 @@
 // Equivalent to kube-controller-manager's serviceaccount-controller.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { controllerIdentity } from '../framework/client.ts';
-import type { ControllerContext } from '../framework/types.ts';
 import { ensurePerNamespace } from '../namespace/ensure-per-namespace.ts';
 
 const name = 'default';
@@ -13,10 +12,9 @@ export const defaultServiceAccount = (namespace: string): KubeObject => ({
   metadata: { name, namespace },
 });
 
-export const startDefaultServiceAccounts = (context: ControllerContext): Promise<void> =>
-  ensurePerNamespace(context, {
-    kind: 'ServiceAccount',
-    name,
-    identity: controllerIdentity('service-account-controller'),
-    build: defaultServiceAccount,
-  });
+export const serviceAccountController = ensurePerNamespace({
+  kind: 'ServiceAccount',
+  name,
+  identity: controllerIdentity('service-account-controller'),
+  build: defaultServiceAccount,
+});

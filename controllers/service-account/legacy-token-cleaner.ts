@@ -12,8 +12,6 @@ import { listerFor, resourceFor } from '../framework/listed-kinds.ts';
 import { runPeriodically } from '../framework/periodic.ts';
 import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.ts';
 
-export const legacyTokenCleanerName = 'legacy-serviceaccount-token-cleaner-controller';
-
 const unusedMs = 365 * dayMs;
 const lastUsedLabel = 'kubernetes.io/legacy-token-last-used';
 const invalidSinceLabel = 'kubernetes.io/legacy-token-invalid-since';

@@ -10,7 +10,7 @@ import { getObject, getObjects, getString } from '../../apiserver/apimachinery/f
 import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.ts';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { listerFor } from '../framework/listed-kinds.ts';
-import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.ts';
+import type { Listed, ListerReconciler } from '../framework/reconcile/reconciler.ts';
 import { remove, update } from '../framework/reconcile/writes.ts';
 import type { ControllerContext } from '../framework/types.ts';
 import { identityFor } from '../framework/client.ts';
@@ -33,32 +33,26 @@ const controllerManagerUser: UserInfo = {
 
 const isToken = (entry: StoredEntry): boolean => entry.field('type') === tokenType;
 
-export async function startTokenController(context: ControllerContext): Promise<void> {
-  await Promise.all([startTokenReconciler(context), watchDeletedTokens(context)]);
-}
-
-function startTokenReconciler(context: ControllerContext): Promise<void> {
-  return startReconciler(context, {
-    kind: 'Secret',
-    identity: identityFor(controllerManagerUser, tokenControllerName),
-    concurrency: 8,
-    filter: isToken,
-    watches: {
-      // A new ServiceAccount must not inherit the tokens of a deleted one with the same name.
-      ServiceAccount: ({ before, after }, tokens) =>
-        before && !after ? [...tokens].filter((key) => namespaceOf(key) === before.namespace) : [],
-    },
-    reconcile: async (secret) => {
-      const name = secret.metadata.annotations?.[nameAnnotation] ?? '';
-      if (name === '') return {};
-      const account = await findAccount(context, secret);
-      if (account === undefined) return { writes: [remove(secret)] };
-      const { uid = '' } = account.metadata;
-      const populated = await populateSecret(context, secret, { name, uid });
-      return equalJson(populated, secret) ? {} : { writes: [update(populated)] };
-    },
-  });
-}
+export const createTokenReconciler = (context: ControllerContext): ListerReconciler => ({
+  kind: 'Secret',
+  identity: identityFor(controllerManagerUser, tokenControllerName),
+  concurrency: 8,
+  filter: isToken,
+  watches: {
+    // A new ServiceAccount must not inherit the tokens of a deleted one with the same name.
+    ServiceAccount: ({ before, after }, tokens) =>
+      before && !after ? [...tokens].filter((key) => namespaceOf(key) === before.namespace) : [],
+  },
+  reconcile: async (secret) => {
+    const name = secret.metadata.annotations?.[nameAnnotation] ?? '';
+    if (name === '') return {};
+    const account = await findAccount(context, secret);
+    if (account === undefined) return { writes: [remove(secret)] };
+    const { uid = '' } = account.metadata;
+    const populated = await populateSecret(context, secret, { name, uid });
+    return equalJson(populated, secret) ? {} : { writes: [update(populated)] };
+  },
+});
 
 /** Returns the token's ServiceAccount, unless that has been deleted or replaced. */
 async function findAccount(
@@ -71,7 +65,7 @@ async function findAccount(
 }
 
 /** Only a deletion removes a reference, because a ServiceAccount may list a Secret in advance. */
-function watchDeletedTokens(context: ControllerContext): Promise<void> {
+export function watchDeletedTokens(context: ControllerContext): Promise<void> {
   const queue = new WorkQueue<StoredEntry>((token) => removeReference(context, token), context, 1);
   return listerFor(context.api, 'Secret').watch({
     signal: context.signal,

@@ -9,11 +9,11 @@ import type { ClusterView, Index } from '../framework/reconcile/object-cache.ts'
 import { isTerminating } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   watch,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../framework/reconcile/reconciler.ts';
 import { update, updateStatus } from '../framework/reconcile/writes.ts';
 import {
@@ -162,7 +162,7 @@ const claimsOn = (volumeName: string, cluster: ClusterView): string[] =>
 
 export const watchClasses = watch('StorageClass', (_, cluster) => claimsOn('', cluster));
 
-export const claimBinder = reconcilerFor({
+export const claimBinder: Reconciler<'PersistentVolumeClaim'> = {
   ...binder,
   kind: 'PersistentVolumeClaim',
   watches: [
@@ -173,7 +173,7 @@ export const claimBinder = reconcilerFor({
     ]),
   ],
   reconcile: reconcileClaim,
-});
+};
 
 /** Kubernetes itself recycles only NFS and hostPath volumes, and deletes only those under /tmp. */
 function findReclaimFailure({
@@ -237,7 +237,7 @@ function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result 
 }
 
 /** Makes free volumes available, and releases those whose claim is gone. */
-export const volumeReleaser = reconcilerFor({
+export const volumeReleaser: Reconciler<'PersistentVolume'> = {
   ...binder,
   kind: 'PersistentVolume',
   watches: [
@@ -246,4 +246,4 @@ export const volumeReleaser = reconcilerFor({
     ),
   ],
   reconcile: reconcileVolume,
-});
+};

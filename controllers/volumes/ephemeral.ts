@@ -6,7 +6,7 @@ import {
   isTerminating,
   type Pod,
 } from '../../apiserver/kinds/objects.ts';
-import { reconcilerFor, warningEvent } from '../framework/reconcile/reconciler.ts';
+import { warningEvent, type Reconciler } from '../framework/reconcile/reconciler.ts';
 import { create } from '../framework/reconcile/writes.ts';
 import type { Claim } from './matching.ts';
 
@@ -16,7 +16,7 @@ export const findOwnerMismatch = (claim: Claim, pod: Pod): string | undefined =>
     ? undefined
     : `PVC ${keyOf(claim)} was not created for pod ${keyOf(pod)} (pod is not owner)`;
 
-export const ephemeralVolumeController = reconcilerFor({
+export const ephemeralVolumeController: Reconciler<'Pod'> = {
   kind: 'Pod',
   identity: 'ephemeral-volume-controller',
   component: 'ephemeral_volume',
@@ -45,4 +45,4 @@ export const ephemeralVolumeController = reconcilerFor({
         : [];
     }),
   }),
-});
+};

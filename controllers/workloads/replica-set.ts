@@ -10,9 +10,9 @@ import {
   type Pod,
 } from '../../apiserver/kinds/objects.ts';
 import {
-  reconcilerFor,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../framework/reconcile/reconciler.ts';
 import { updateStatus, type Write } from '../framework/reconcile/writes.ts';
 import { byAge, findDependents, watchOrphans } from './ownership.ts';
@@ -21,21 +21,21 @@ import { availabilityOf, createPod, deletePod, isPodActive, maxPodWritesPerPass 
 type Replicated = Objects['ReplicaSet' | 'ReplicationController'];
 type Conditions = Replicated['status']['conditions'];
 
-export const replicaSetController = reconcilerFor({
+export const replicaSetController: Reconciler<'ReplicaSet'> = {
   kind: 'ReplicaSet',
   identity: 'replicaset-controller',
   owns: ['Pod'],
   watches: [watchOrphans('Pod', 'ReplicaSet')],
   reconcile,
-});
+};
 
-export const replicationController = reconcilerFor({
+export const replicationController: Reconciler<'ReplicationController'> = {
   kind: 'ReplicationController',
   identity: 'replication-controller',
   owns: ['Pod'],
   watches: [watchOrphans('Pod', 'ReplicationController')],
   reconcile,
-});
+};
 
 function reconcile(set: Replicated, { cluster, nowMs, now }: ReconcileContext): Result {
   const { owned, transfers } = findDependents(cluster, set, 'Pod');

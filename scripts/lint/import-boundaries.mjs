@@ -1,7 +1,7 @@
 // A lint rule that enforces the order of the layers and the tables of import-table.mjs.
 import { dirname, relative, resolve } from 'node:path';
 import { layers, root } from '../project.mjs';
-import { clientRule, packageImporters, raftCore } from './import-table.mjs';
+import { clientRule, moduleImporters, packageImporters, raftCore } from './import-table.mjs';
 
 /**
  * @param {string} path
@@ -17,10 +17,18 @@ const findLayer = (path) => layers.findIndex((layer) => isInUnit(path, layer));
 
 /**
  * @param {string} file
+ * @param {string[] | undefined} importers Undefined allows every file.
+ */
+const isAmong = (file, importers) =>
+  isInUnit(file, 'test') || (importers?.some((prefix) => file.startsWith(prefix)) ?? true);
+
+/**
+ * @param {string} file
  * @param {string} target
  */
 function mayImportFile(file, target) {
   if (isPure(file)) return isPure(target);
+  if (!isAmong(file, moduleImporters[target])) return false;
   if (isInUnit(file, 'client') && !clientRule.onDemand.some((unit) => isInUnit(file, unit)))
     return clientRule.mayImport.some((unit) => isInUnit(target, unit));
   // Tests and scripts are in no layer, and so have the index -1. No layer may import them.
@@ -32,9 +40,8 @@ function mayImportFile(file, target) {
  * @param {string} name An npm package or a module of Node.js.
  */
 function mayImportPackage(file, name) {
-  if (isInUnit(file, 'test')) return true;
   if (isPure(file)) return name === 'node:assert/strict';
-  return packageImporters[name]?.some((prefix) => file.startsWith(prefix)) ?? true;
+  return isAmong(file, packageImporters[name]);
 }
 
 /**

@@ -24,6 +24,30 @@ export const clientRule = {
 };
 
 /**
+ * Maps a module to the only path prefixes that may import it. A new controller is a reconciler in a
+ * registry, and controllers/README.md gives the reason for each one that has its own work queue.
+ *
+ * @type {Record<string, string[]>}
+ */
+export const moduleImporters = {
+  'controllers/framework/reconcile/start-reconciler': ['controllers/registry'],
+  'runtime/concurrency/work-queue': [
+    'client/controller/',
+    'controllers/framework/reconcile/runner',
+    'controllers/certificates/trust-bundle-publisher',
+    'controllers/crd/',
+    'controllers/flow-control/default-config-ensurer',
+    'controllers/garbage-collector/',
+    'controllers/namespace/namespace-deletion',
+    'controllers/rbac-reconciler',
+    'controllers/resource-quota/',
+    'controllers/service-account/token-controller',
+    'controllers/service-allocations',
+    'controllers/storage-version-migration/',
+  ],
+};
+
+/**
  * Maps each npm package that is slow to load to the only path prefixes that may import it. An
  * import from anywhere else could load it at every start.
  *

@@ -3,8 +3,8 @@ import type { ClusterView, Index } from '../../controllers/framework/reconcile/o
 import { isTerminating, type Objects } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
+  type Reconciler,
 } from '../../controllers/framework/reconcile/reconciler.ts';
 import { updateStatus } from '../../controllers/framework/reconcile/writes.ts';
 import { formatIpv4 } from '../nodes.ts';
@@ -29,7 +29,7 @@ function findFreeIp(cluster: ClusterView): string | undefined {
   return undefined;
 }
 
-export const loadBalancerController = reconcilerFor({
+export const loadBalancerController: Reconciler<'Service'> = {
   kind: 'Service',
   identity: 'service-controller',
   concurrency: 1,
@@ -54,17 +54,17 @@ export const loadBalancerController = reconcilerFor({
       ],
     };
   },
-});
+};
 
 export const ingressSeeds = buildRoleAndBinding('ingress-controller', [
   { verbs: ['update'], apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'] },
 ]);
 
-export const ingressController = reconcilerFor({
+export const ingressController: Reconciler<'Ingress'> = {
   kind: 'Ingress',
   identity: 'ingress-controller',
   filter: (ingress) => addressesOf(ingress).length === 0 && !isTerminating(ingress),
   reconcile: (ingress) => ({
     writes: [updateStatus(ingress, { loadBalancer: { ingress: [{ ip: ingressIp }] } })],
   }),
-});
+};

@@ -6,7 +6,6 @@ import type { ClusterView } from '../../controllers/framework/reconcile/object-c
 import { isTerminating } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   type Reconciler,
   type Result,
@@ -127,21 +126,22 @@ function expand(claim: Claim, volume: Volume | undefined): Result {
   };
 }
 
-export const createProvisioner = ({ isStrict }: SimulationSettings): Reconciler =>
-  reconcilerFor({
-    kind: 'PersistentVolumeClaim',
-    identity,
-    watches: [watchClasses],
-    filter: (claim) =>
-      isServed(claim.metadata.annotations?.[provisionerAnnotation], isStrict) &&
-      !isTerminating(claim),
-    reconcile: (claim, { cluster }) =>
-      claim.spec.volumeName === undefined
-        ? provision(claim, cluster)
-        : expand(claim, cluster.get('PersistentVolume', undefined, claim.spec.volumeName)),
-  });
+export const createProvisioner = ({
+  isStrict,
+}: SimulationSettings): Reconciler<'PersistentVolumeClaim'> => ({
+  kind: 'PersistentVolumeClaim',
+  identity,
+  watches: [watchClasses],
+  filter: (claim) =>
+    isServed(claim.metadata.annotations?.[provisionerAnnotation], isStrict) &&
+    !isTerminating(claim),
+  reconcile: (claim, { cluster }) =>
+    claim.spec.volumeName === undefined
+      ? provision(claim, cluster)
+      : expand(claim, cluster.get('PersistentVolume', undefined, claim.spec.volumeName)),
+});
 
-export const volumeDeleter = reconcilerFor({
+export const volumeDeleter: Reconciler<'PersistentVolume'> = {
   kind: 'PersistentVolume',
   identity,
   filter: (volume) =>
@@ -150,4 +150,4 @@ export const volumeDeleter = reconcilerFor({
     isSimulatedVolume(volume) &&
     !isTerminating(volume),
   reconcile: (volume) => ({ writes: [remove(volume)] }),
-});
+};

@@ -9,7 +9,6 @@ import {
   type Pod,
 } from '../../apiserver/kinds/objects.ts';
 import {
-  reconcilerFor,
   watch,
   watchChanges,
   type Reconciler,
@@ -61,12 +60,12 @@ const unblockingWatches = ({ attachment, behaviors, isStrict }: SimulationSettin
   ),
 ];
 
-export function createKubelet(settings: SimulationSettings): Reconciler {
+export function createKubelet(settings: SimulationSettings): Reconciler<'Pod'> {
   const { attachment, behaviors, isStrict, timing, podMemories } = settings;
   podMemories.clear();
   const nextOffsets = new Map<number, number>();
   const attachedUids = new Set<string>();
-  return reconcilerFor({
+  return {
     kind: 'Pod',
     identity: (key, cluster) =>
       kubeletIdentity(cluster.get('Pod', undefined, key)?.spec.nodeName ?? ''),
@@ -112,7 +111,7 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
       };
       return { ...syncPod(pod, options, context), andThen };
     },
-  });
+  };
 }
 
 const addressOf = (node: Node | undefined): string | undefined =>

@@ -12,7 +12,6 @@ import {
 } from '../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   watchChanges,
   type Identity,
@@ -42,10 +41,10 @@ const isSchedulable = (pod: Pod): boolean =>
   !isTerminating(pod) &&
   !isPodFinished(pod);
 
-export function createScheduler(): Reconciler {
+export function createScheduler(): Reconciler<'Pod'> {
   const scheduler = new Scheduler();
   const { waitingFor, placements } = scheduler;
-  return reconcilerFor({
+  return {
     kind: 'Pod',
     identity,
     filter: isSchedulable,
@@ -64,7 +63,7 @@ export function createScheduler(): Reconciler {
       ),
     ],
     reconcile: (pod, context) => scheduler.schedule(pod, context),
-  });
+  };
 }
 
 /** Empties the set, so that a burst of changes queues each Pod once. */

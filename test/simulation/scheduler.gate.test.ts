@@ -1,5 +1,6 @@
 import { buildNode } from '../../simulation/nodes.ts';
 import { createScheduler } from '../../simulation/scheduler/scheduler.ts';
+import { toKeyReconciler } from '../../simulation/key-reconciler.ts';
 import { contextOf, pod, timeAt } from '../support/servers/reconcile.ts';
 
 const hostname = 'kubernetes.io/hostname';
@@ -27,7 +28,7 @@ const none = (why) => `0/3 nodes are available: ${why}.`;
 function schedule(spec, others = [], replicas = 1) {
   const pods = Array.from({ length: replicas }, (_, at) => pod(`web-${at}`, spec, web));
   const context = contextOf([...[1, 2, 3].map((index) => node(index, {})), ...others, ...pods]);
-  const scheduler = createScheduler();
+  const scheduler = toKeyReconciler(createScheduler());
   for (const { kind, keys } of scheduler.watches)
     for (const object of context.cluster.list(kind)) keys(undefined, object, context.cluster);
   return pods.flatMap(

@@ -1,16 +1,15 @@
 // The contract of a reconciler: a function from the observed objects and the time to writes, Events
-// and a requeue time. runner.ts runs it.
+// and a requeue time. A controller exports one as a plain object, and a registry starts it.
 import type { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
-import { keyFor, keyOf } from '../../../apiserver/apimachinery/object-key.ts';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import type { UserInfo } from '../../../apiserver/apimachinery/user-info.ts';
 import type { Event } from './events.ts';
 import type { ClusterView } from './object-cache.ts';
-import {
-  controllerOf,
-  type Kind,
-  type Objects,
-  type Observed,
-} from '../../../apiserver/kinds/objects.ts';
+import type { Kind, Objects, Observed } from '../../../apiserver/kinds/objects.ts';
+import type { StoredEntry } from '../../../apiserver/storage/cache/entry.ts';
+import type { InformerEvent } from '../../../apiserver/storage/informer.ts';
+import type { Lister } from '../controller-api.ts';
+import type { ListedKind } from '../listed-kinds.ts';
 import type { Write } from './writes.ts';
 
 export { normalEvent, warningEvent, type Event } from './events.ts';
@@ -47,16 +46,6 @@ export interface Identity {
   readonly source: { readonly component: string; readonly host?: string };
 }
 
-/** Maps a change to the keys that must be reconciled. At startup, each object counts as added. */
-export interface Watch {
-  readonly kind: Kind;
-  readonly keys: (
-    before: Observed | undefined,
-    after: Observed | undefined,
-    cluster: ClusterView,
-  ) => Iterable<string>;
-}
-
 /** The part of a reconciler that a Runner needs. `View` is its means of reading objects. */
 export interface KeyReconciler<View> {
   /** A string names a ServiceAccount in kube-system, which is then also the source of Events. */
@@ -72,12 +61,77 @@ export interface KeyReconciler<View> {
   readonly isUnthrottled?: boolean;
 }
 
-/** A simulated controller. It reads parsed objects from memory, and is a pure function. */
-export interface Reconciler extends KeyReconciler<ClusterView> {
-  readonly watches: readonly Watch[];
-  readonly reconcile: (key: string, context: ReconcileContext) => Result;
+/**
+ * A reconciler that runs by default. It reads through listers, and its watches see unparsed entries,
+ * so the objects that it does not reconcile cost neither CPU time nor memory.
+ */
+export interface ListerReconciler {
+  /** Each object of this kind is reconciled at startup and whenever it changes. */
+  readonly kind: ListedKind;
+  readonly identity: Identity;
+  /** Selects the objects to reconcile. It runs for each write, so it should parse little. */
+  readonly filter?: (entry: StoredEntry) => boolean;
+  /**
+   * Maps a change of any kind to further keys that must be reconciled, or to `all` of them.
+   * `selected` has the keys of the objects that pass the filter.
+   */
+  readonly watches?: Partial<
+    Record<
+      ListedKind,
+      (change: InformerEvent, selected: ReadonlySet<string>) => readonly string[] | 'all'
+    >
+  >;
+  /** Subscribes to an input that is not an object. Returns a function that unsubscribes. */
+  readonly subscribe?: (enqueueAll: () => void) => () => void;
+  readonly reconcile: (
+    object: Listed,
+    context: ReconcileContext<Listers>,
+  ) => Result | Promise<Result>;
+  /** The number of objects that are reconciled concurrently. Default: 1. */
+  readonly concurrency?: number;
+}
+
+export type Listers = (kind: ListedKind) => Lister;
+
+/** The current state of an object. It is shared, so it must not be mutated. */
+export type Listed = KubeObject & Observed;
+
+// Safe because a stored object has a name, a UID, a resourceVersion and a creationTimestamp.
+export const readListed = (entry: StoredEntry): Listed => entry.read() as Listed;
+
+/** A reconciler that runs with simulated nodes. It reads parsed objects, and is synchronous. */
+interface SimulatedReconciler<K extends Kind> extends Omit<
+  KeyReconciler<ClusterView>,
+  'reconcile'
+> {
+  readonly kind: K;
+  /** A change to an object of these kinds reconciles its controller. */
+  readonly owns?: readonly Kind[];
+  /** Further triggers. Their keys are `keyOf(object)` for objects of `kind`. */
+  readonly watches?: readonly Watch[];
+  /** Objects for which this returns false are not reconciled. */
+  readonly filter?: (object: Objects[K]) => boolean;
+  readonly reconcile: (object: Objects[K], context: ReconcileContext) => Result;
+  /** Runs in place of `reconcile` if the object does not exist. */
+  readonly reconcileMissing?: (
+    ref: { readonly namespace: string | undefined; readonly name: string },
+    context: ReconcileContext,
+  ) => Result;
   /** Marks periodic upkeep. Its timers ignore advances of the clock and do not count as work. */
   readonly isHeartbeat?: boolean;
+}
+
+/** Without a type argument, this is the union of the reconcilers of all kinds. */
+export type Reconciler<K extends Kind = Kind> = { [Each in K]: SimulatedReconciler<Each> }[K];
+
+/** Maps a change to the keys that must be reconciled. At startup, each object counts as added. */
+export interface Watch {
+  readonly kind: Kind;
+  readonly keys: (
+    before: Observed | undefined,
+    after: Observed | undefined,
+    cluster: ClusterView,
+  ) => Iterable<string>;
 }
 
 export function watchChanges<K extends Kind>(
@@ -101,47 +155,3 @@ export const watch = <K extends Kind>(
     ...(before === undefined ? [] : keys(before, cluster)),
     ...(after === undefined ? [] : keys(after, cluster)),
   ]);
-
-export interface ObjectReconciler<K extends Kind> extends Omit<
-  Reconciler,
-  'watches' | 'reconcile'
-> {
-  readonly kind: K;
-  /** A change to an object of these kinds reconciles its controller. */
-  readonly owns?: readonly Kind[];
-  /** Further triggers. Their keys are `keyOf(object)` for objects of `kind`. */
-  readonly watches?: readonly Watch[];
-  /** Objects for which this returns false are not reconciled. */
-  readonly filter?: (object: Objects[K]) => boolean;
-  readonly reconcile: (object: Objects[K], context: ReconcileContext) => Result;
-  /** Runs in place of `reconcile` if the object does not exist. */
-  readonly reconcileMissing?: (
-    ref: { readonly namespace: string | undefined; readonly name: string },
-    context: ReconcileContext,
-  ) => Result;
-}
-
-/** Defines a reconciler whose keys are the objects of one kind. */
-export function reconcilerFor<K extends Kind>(options: ObjectReconciler<K>): Reconciler {
-  const { kind, owns = [], watches = [], filter = () => true, reconcileMissing } = options;
-  const ownerKeys = (object: Observed): string[] => {
-    const owner = controllerOf(object);
-    return owner?.kind === kind ? [keyFor(object.metadata.namespace, owner.name)] : [];
-  };
-  return {
-    ...options,
-    watches: [
-      watch(kind, (object) => (filter(object) ? [keyOf(object)] : [])),
-      ...owns.map((owned) => watch(owned, ownerKeys)),
-      ...watches,
-    ],
-    reconcile: (key, context) => {
-      const slash = key.indexOf('/');
-      const namespace = slash < 0 ? undefined : key.slice(0, slash);
-      const name = key.slice(slash + 1);
-      const object = context.cluster.get(kind, namespace, name);
-      if (object === undefined) return reconcileMissing?.({ namespace, name }, context) ?? {};
-      return filter(object) ? options.reconcile(object, context) : {};
-    },
-  };
-}

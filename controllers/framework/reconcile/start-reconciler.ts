@@ -1,49 +1,17 @@
-// Starts a reconciler that runs by default. It reads through listers, and its watches see unparsed
-// entries, so the objects that it does not reconcile cost neither CPU time nor memory.
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
-import type { StoredEntry } from '../../../apiserver/storage/cache/entry.ts';
+// Starts a reconciler that runs by default: it watches the listers and queues keys for a Runner.
 import type { InformerEvent } from '../../../apiserver/storage/informer.ts';
-import { anyVersion, type Lister } from '../controller-api.ts';
+import { anyVersion } from '../controller-api.ts';
 import { stopOnAbort } from '../leader-election.ts';
 import { listerFor, type ListedKind } from '../listed-kinds.ts';
 import type { ControllerContext } from '../types.ts';
-import type { Observed } from '../../../apiserver/kinds/objects.ts';
-import type { Identity, ReconcileContext, Result } from './reconciler.ts';
+import {
+  readListed,
+  type ListerReconciler,
+  type Listers,
+  type ReconcileContext,
+  type Result,
+} from './reconciler.ts';
 import { Runner } from './runner.ts';
-
-export type Listers = (kind: ListedKind) => Lister;
-
-/** The current state of an object. It is shared, so it must not be mutated. */
-export type Listed = KubeObject & Observed;
-
-// Safe because a stored object has a name, a UID, a resourceVersion and a creationTimestamp.
-export const readListed = (entry: StoredEntry): Listed => entry.read() as Listed;
-
-export interface ListerReconciler {
-  /** Each object of this kind is reconciled at startup and whenever it changes. */
-  readonly kind: ListedKind;
-  readonly identity: Identity;
-  /** Selects the objects to reconcile. It runs for each write, so it should parse little. */
-  readonly filter?: (entry: StoredEntry) => boolean;
-  /**
-   * Maps a change of any kind to further keys that must be reconciled, or to `all` of them.
-   * `selected` has the keys of the objects that pass the filter.
-   */
-  readonly watches?: Partial<
-    Record<
-      ListedKind,
-      (change: InformerEvent, selected: ReadonlySet<string>) => readonly string[] | 'all'
-    >
-  >;
-  /** Subscribes to an input that is not an object. Returns a function that unsubscribes. */
-  readonly subscribe?: (enqueueAll: () => void) => () => void;
-  readonly reconcile: (
-    object: Listed,
-    context: ReconcileContext<Listers>,
-  ) => Result | Promise<Result>;
-  /** The number of objects that are reconciled concurrently. Default: 1. */
-  readonly concurrency?: number;
-}
 
 /** Resolves once every existing object has been queued. */
 export async function startReconciler(

@@ -9,11 +9,11 @@ import {
 } from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   type Event,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../../framework/reconcile/reconciler.ts';
 import { create, remove, updateStatus, type Write } from '../../framework/reconcile/writes.ts';
 import { finishedCondition, type Job } from '../job/pods.ts';
@@ -174,10 +174,10 @@ function pruneHistory(cronJob: CronJob, jobs: readonly Job[], type: string, limi
     .map((job) => deleteJob(cronJob, job));
 }
 
-export const cronJobController = reconcilerFor({
+export const cronJobController: Reconciler<'CronJob'> = {
   kind: 'CronJob',
   identity: 'cronjob-controller',
   owns: ['Job'],
   filter: (cronJob) => !isTerminating(cronJob),
   reconcile: reconcileCronJob,
-});
+};

@@ -13,12 +13,12 @@ import {
 } from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   watchChanges,
   type Event,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../../framework/reconcile/reconciler.ts';
 import { updateStatus } from '../../framework/reconcile/writes.ts';
 import { byAge, findDependents, watchOrphans } from '../ownership.ts';
@@ -59,7 +59,7 @@ interface Changes {
 const schedulingFields = (node: Node | undefined): Json =>
   node === undefined ? false : { labels: node.metadata.labels, taints: node.spec.taints };
 
-export const daemonSetController = reconcilerFor({
+export const daemonSetController: Reconciler<'DaemonSet'> = {
   kind: 'DaemonSet',
   identity: 'daemon-set-controller',
   component: 'daemonset-controller',
@@ -74,7 +74,7 @@ export const daemonSetController = reconcilerFor({
     ),
   ],
   reconcile,
-});
+};
 
 const hashOf = ({ metadata }: Observed): string => metadata.labels?.[revisionLabel] ?? '';
 

@@ -9,12 +9,12 @@ import {
 } from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   watchChanges,
   type Event,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../../framework/reconcile/reconciler.ts';
 import {
   create,
@@ -48,13 +48,13 @@ const watchStoppedPods = watchChanges('Pod', (before, after, cluster) => {
   return owner?.kind === 'Deployment' ? [keyFor(namespace, owner.name)] : [];
 });
 
-export const deploymentController = reconcilerFor({
+export const deploymentController: Reconciler<'Deployment'> = {
   kind: 'Deployment',
   identity: 'deployment-controller',
   owns: ['ReplicaSet'],
   watches: [watchOrphans('ReplicaSet', 'Deployment'), watchStoppedPods],
   reconcile,
-});
+};
 
 function reconcile(deployment: Deployment, context: ReconcileContext): Result {
   const { cluster } = context;

@@ -13,12 +13,12 @@ import {
 } from '../../../apiserver/kinds/objects.ts';
 import {
   normalEvent,
-  reconcilerFor,
   warningEvent,
   watchChanges,
   type Event,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../../framework/reconcile/reconciler.ts';
 import { patch, remove, updateStatus, type Write } from '../../framework/reconcile/writes.ts';
 import { findDependents, watchOrphans } from '../ownership.ts';
@@ -137,14 +137,14 @@ function finishJob(
   };
 }
 
-export const jobController = reconcilerFor({
+export const jobController: Reconciler<'Job'> = {
   kind: 'Job',
   identity: 'job-controller',
   owns: ['Pod'],
   watches: [watchOrphans('Pod', 'Job')],
   filter: (job) => isManaged(job) && isInProgress(job),
   reconcile: reconcileJob,
-});
+};
 
 function isAbandoned(pod: Pod, cluster: ClusterView): boolean {
   const owner = controllerOf(pod);
@@ -155,7 +155,7 @@ function isAbandoned(pod: Pod, cluster: ClusterView): boolean {
 }
 
 /** Removes the tracking finalizer from Pods that no Job will count. */
-export const jobFinalizerRemover = reconcilerFor({
+export const jobFinalizerRemover: Reconciler<'Pod'> = {
   kind: 'Pod',
   identity: 'job-controller',
   filter: isTracked,
@@ -167,9 +167,9 @@ export const jobFinalizerRemover = reconcilerFor({
     ),
   ],
   reconcile: (pod, { cluster }) => (isAbandoned(pod, cluster) ? { writes: [untrack(pod)] } : {}),
-});
+};
 
-export const ttlAfterFinishedController = reconcilerFor({
+export const ttlAfterFinishedController: Reconciler<'Job'> = {
   kind: 'Job',
   identity: 'ttl-after-finished-controller',
   filter: (job) => job.spec.ttlSecondsAfterFinished !== undefined && !isTerminating(job),
@@ -181,4 +181,4 @@ export const ttlAfterFinishedController = reconcilerFor({
       ? { requeueAtMs }
       : { writes: [remove(job, { propagationPolicy: 'Foreground' })] };
   },
-});
+};

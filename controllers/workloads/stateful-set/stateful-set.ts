@@ -9,11 +9,11 @@ import {
   type Pod,
 } from '../../../apiserver/kinds/objects.ts';
 import {
-  reconcilerFor,
   watch,
   watchChanges,
   type ReconcileContext,
   type Result,
+  type Reconciler,
 } from '../../framework/reconcile/reconciler.ts';
 import { updateStatus, type Write } from '../../framework/reconcile/writes.ts';
 import { findDependents, watchOrphans } from '../ownership.ts';
@@ -48,7 +48,7 @@ const prefixOf = ({ metadata }: Observed): string => parseOrdinal(metadata.name)
 const byClaimPrefix: Index<StatefulSet> = (set) =>
   claimPrefixes(set).map((prefix) => keyFor(set.metadata.namespace, prefix));
 
-export const statefulSetController = reconcilerFor({
+export const statefulSetController: Reconciler<'StatefulSet'> = {
   kind: 'StatefulSet',
   identity: 'statefulset-controller',
   owns: ['Pod', 'ControllerRevision'],
@@ -68,7 +68,7 @@ export const statefulSetController = reconcilerFor({
     ),
   ],
   reconcile,
-});
+};
 
 const revisionOf = (pod: Pod): string | undefined => pod.metadata.labels?.[revisionLabel];
 

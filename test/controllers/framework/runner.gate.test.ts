@@ -1,9 +1,5 @@
 import { controllerReference } from '../../../apiserver/kinds/objects.ts';
-import {
-  normalEvent,
-  reconcilerFor,
-  warningEvent,
-} from '../../../controllers/framework/reconcile/reconciler.ts';
+import { normalEvent, warningEvent } from '../../../controllers/framework/reconcile/reconciler.ts';
 import { SimulatedClock } from '../../../controllers/framework/reconcile/simulated-clock.ts';
 import { create, update, updateStatus } from '../../../controllers/framework/reconcile/writes.ts';
 import { simulatedControllers } from '../../../simulation/registry.ts';
@@ -15,7 +11,7 @@ import {
   simulatedCluster,
 } from '../../support/servers/reconcile.ts';
 
-const replicator = reconcilerFor({
+const replicator = {
   kind: 'ReplicaSet',
   identity: 'replicaset-controller',
   owns: ['Pod'],
@@ -35,10 +31,10 @@ const replicator = reconcilerFor({
       },
     };
   },
-});
+};
 
 describe('Runner', () => {
-  simulatedControllers.push({ name: 'replicator', reconciler: replicator });
+  simulatedControllers.push({ name: 'replicator', reconcilers: [replicator] });
   afterAll(() => void simulatedControllers.pop());
   const cluster = simulatedCluster({
     controllers: ['replicator', 'serviceaccount-controller', 'resourcequota-controller'],

@@ -1,5 +1,6 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
 import { replicaSetController } from '../../../controllers/workloads/replica-set.ts';
+import { toKeyReconciler } from '../../../simulation/key-reconciler.ts';
 import { contextOf, reconcile, timeAt } from '../../support/servers/reconcile.ts';
 import { ownedPod, replicaSet, summarize } from '../../support/objects/workloads.ts';
 
@@ -64,7 +65,7 @@ test.each([
 
 test('a repeated failure leaves the status alone, so that the retry backs off', () => {
   const fail = (set, message) =>
-    replicaSetController
+    toKeyReconciler(replicaSetController)
       .reconcile('default/web', contextOf([set]))
       .andThen(new ApiError(403, 'Forbidden', message)).writes[0];
   const { object } = fail(web(1), 'first');

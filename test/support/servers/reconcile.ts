@@ -3,6 +3,7 @@
 import { keyOf } from '../../../apiserver/apimachinery/object-key.ts';
 import { formatTime } from '../../../apiserver/apimachinery/time.ts';
 import { ObjectCache } from '../../../controllers/framework/reconcile/object-cache.ts';
+import { toKeyReconciler } from '../../../simulation/key-reconciler.ts';
 import { testCluster } from '../../../cluster/testing/index.ts';
 
 export const startMs = Date.parse('2026-01-01T00:00:00Z');
@@ -41,7 +42,8 @@ export function reconcile(reconciler, objects, seconds = 0) {
   const writes = [];
   const events = [];
   let requeueAtMs = Infinity;
-  let result = reconciler.reconcile(keyOf(observed(objects[0])), contextOf(objects, seconds));
+  const key = keyOf(observed(objects[0]));
+  let result = toKeyReconciler(reconciler).reconcile(key, contextOf(objects, seconds));
   for (; result !== undefined; result = result.andThen?.(undefined)) {
     for (const write of (result.writes ?? []).filter(Boolean)) {
       writes.push(write);
