@@ -19,7 +19,10 @@ export const reached =
   ({ cluster }) =>
     conditions.every((condition) => condition(cluster).length === 0);
 
-/** `typed` and `typedAndFailed` are for commands whose result appears only in the terminal. */
+/**
+ * `typed` and `typedAndFailed` are for commands whose result appears only in the terminal. Both hold
+ * if the learner confirms the step, because `hasFailed` is then undefined.
+ */
 export const typed: Observation = ({ event }) => event.type === 'typed' && event.hasFailed !== true;
 
 export const typedAndFailed: Observation = ({ event }) =>
@@ -28,19 +31,30 @@ export const typedAndFailed: Observation = ({ event }) =>
 export const isTyped = ({ result }: LessonStep): boolean =>
   result.includes(typed) || result.includes(typedAndFailed);
 
-const normalize = (line: string): string =>
-  line
-    .replace(/(?<![\w./-])(?:k|frontdesk) /g, 'kubectl ')
-    .replace(/ (?:cm|configmaps?)[ /]/g, ' configmap ')
-    .replace(/ (?:-o|--output)[ =]?/g, ' -o ')
-    .replace(/ (?:-w|--write-out)[ =]?/g, ' -w ')
-    .replace(/[\s='"]/g, '');
+/** Gives the usual spellings of a command one form, which serves only for comparison. */
+function normalize(line: string): string {
+  // The lookbehind rules out the end of a longer word, a path or a flag, such as `-k`.
+  const kubectlAliases = /(?<![\w./-])(?:k|frontdesk) /g;
+  const configMapNames = / (?:cm|configmaps?)[ /]/g;
+  const kubectlOutputFlag = / (?:-o|--output)[ =]?/g;
+  const etcdctlOutputFlag = / (?:-w|--write-out)[ =]?/g;
+  const separatorsAndQuotes = /[\s='"]/g;
+  return line
+    .replace(kubectlAliases, 'kubectl ')
+    .replace(configMapNames, ' configmap ')
+    .replace(kubectlOutputFlag, ' -o ')
+    .replace(etcdctlOutputFlag, ' -w ')
+    .replace(separatorsAndQuotes, '');
+}
 
-/** Accepts the usual abbreviations, and leaving out a last part that only prints. */
-export const isSameCommand = (line: string, command: string): boolean =>
-  [command, command.replace(/(?: &&|;) (?:grep|echo) .*/, '')]
-    .map(normalize)
-    .includes(normalize(line));
+/**
+ * Whether a typed line is a step's command. For example, `k get cm/a -oyaml` is
+ * `kubectl get configmap a -o yaml`. The line may leave out a last part that only prints.
+ */
+export function isSameCommand(line: string, command: string): boolean {
+  const withoutPrinting = command.replace(/(?: &&|;) (?:grep|echo) .*/, '');
+  return [command, withoutPrinting].map(normalize).includes(normalize(line));
+}
 
 type RequestFilter = (request: SeenRequest) => boolean;
 

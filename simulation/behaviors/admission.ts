@@ -3,16 +3,11 @@
 // and about a misspelled key.
 import { InputError } from '../../runtime/options/fields.ts';
 import type { AdmissionPlugin } from '../../apiserver/admission/chain.ts';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
+import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { invalid, invalidObject } from '../../apiserver/apimachinery/validation/field-error.ts';
 import { didYouMean } from '../../runtime/text/suggest.ts';
 import { fallbackClassAnnotation } from '../../apiserver/kinds/default-class.ts';
-import {
-  getObject,
-  getObjects,
-  getString,
-  valueAt,
-} from '../../apiserver/apimachinery/field-accessors.ts';
+import { getObjects, getString, valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
 import { indexAnnotation, simulatedLabel, stoppedAnnotation } from '../nodes.ts';
 import { parseBehaviorAnnotation } from './parse.ts';
 import { behaviorAnnotation, overrideAnnotation } from './plan.ts';
@@ -30,25 +25,23 @@ const podPaths = new Map<string, readonly string[]>([
 export const podBehaviorAdmission: AdmissionPlugin = {
   name: 'PodBehavior',
   validate: ({ resource, object, oldObject, name, warn }) => {
-    const path = resource.isCustom === true ? undefined : podPaths.get(resource.kind);
+    const podPath = resource.isCustom === true ? undefined : podPaths.get(resource.kind);
     // Keys are checked in the object's own metadata and in that of its template, if it has one.
-    for (const parentPath of [[], path?.length ? path : template])
-      for (const message of checkKeys(object, oldObject, [...parentPath, 'metadata']))
-        warn(message);
-    if (path === undefined) return;
-    const own = ['metadata', 'annotations', behaviorAnnotation];
-    const isAdded = valueAt(object, own) !== undefined && valueAt(oldObject, own) === undefined;
-    if (isAdded && valueAt(object, [...path, ...own]) === undefined) {
-      const expected = [...path, 'metadata', 'annotations'].join('.');
-      warn(`${behaviorAnnotation} has no effect on a ${resource.kind}: move it to ${expected}`);
-    }
-    for (const annotation of [behaviorAnnotation, overrideAnnotation]) {
-      const field = [...path, 'metadata', 'annotations'];
-      const text = valueAt(object, [...field, annotation]);
-      if (typeof text !== 'string' || text === valueAt(oldObject, [...field, annotation])) continue;
-      const spec = getObject({ spec: valueAt(object, [...path, 'spec']) }, 'spec');
-      const location = `${field.join('.')}[${annotation}]`;
-      const problem = findProblem(text, spec, (message) => {
+    const templatePath = podPath?.length ? podPath : template;
+    for (const metadataPath of [['metadata'], [...templatePath, 'metadata']])
+      for (const message of checkKeys(object, oldObject, metadataPath)) warn(message);
+    if (podPath === undefined) return;
+
+    const pod = objectAt(object, podPath);
+    const oldPod = objectAt(oldObject, podPath);
+    const field = [...podPath, 'metadata', 'annotations'].join('.');
+    if (hasBehavior(object) && !hasBehavior(oldObject) && !hasBehavior(pod))
+      warn(`${behaviorAnnotation} has no effect on a ${resource.kind}: move it to ${field}`);
+    for (const key of [behaviorAnnotation, overrideAnnotation]) {
+      const text = annotationOf(pod, key);
+      if (typeof text !== 'string' || text === annotationOf(oldPod, key)) continue;
+      const location = `${field}[${key}]`;
+      const problem = findProblem(text, pod, (message) => {
         warn(`${location}: ${message}`);
       });
       if (problem !== undefined)
@@ -56,6 +49,17 @@ export const podBehaviorAdmission: AdmissionPlugin = {
     }
   },
 };
+
+function objectAt(parent: JsonObject | undefined, path: readonly string[]): JsonObject | undefined {
+  const value = valueAt(parent, path);
+  return isJsonObject(value) ? value : undefined;
+}
+
+const annotationOf = (object: JsonObject | undefined, key: string) =>
+  valueAt(object, ['metadata', 'annotations', key]);
+
+const hasBehavior = (object: JsonObject | undefined): boolean =>
+  annotationOf(object, behaviorAnnotation) !== undefined;
 
 /** `frontdesk try` reads this annotation, which accepts the findings of an object. */
 export const ignoreAnnotation = 'frontdesk.test/ignore';
@@ -83,7 +87,7 @@ function* checkKeys(
 ): Generator<string> {
   for (const [map, known] of Object.entries(knownKeys)) {
     const path = [...metadata, map];
-    for (const key of Object.keys(getObject({ map: valueAt(object, path) }, 'map') ?? {})) {
+    for (const key of Object.keys(objectAt(object, path) ?? {})) {
       if (!key.startsWith('frontdesk') || known.includes(key)) continue;
       const name = withoutPrefix(key);
       const isOurs = key.startsWith(prefix) || allNames.includes(name);
@@ -99,11 +103,11 @@ function* checkKeys(
 
 function findProblem(
   text: string,
-  spec: JsonObject | undefined,
+  pod: JsonObject | undefined,
   warn: (message: string) => void,
 ): string | undefined {
   const names = ['initContainers', 'containers', 'ephemeralContainers']
-    .flatMap((list) => getObjects(spec, list))
+    .flatMap((list) => getObjects(pod, 'spec', list))
     .map((container) => getString(container, 'name'));
   try {
     const unknown = parseBehaviorAnnotation(text, warn)
