@@ -11,13 +11,8 @@
 // an input for each built object. No kustomization lists `job.yaml`, so that file is checked as
 // written.
 import { basename, resolve } from 'node:path';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-} from '../../apiserver/apimachinery/kube-object.ts';
 import { hiddenValue } from '../../client/diagnostics/locator.ts';
-import { uniqueBy } from '../../runtime/collections/collections.ts';
+import { getOrCompute } from '../../runtime/collections/collections.ts';
 import { RenderCache, type BuildCache } from '../repository/model/render-cache.ts';
 import { hideSecretsInError } from '../repository/secrets/hide-secrets.ts';
 import { KnownSecrets } from '../repository/secrets/known-secrets.ts';
@@ -25,32 +20,19 @@ import type { Deployed } from './deployed/deployed.ts';
 import { findUnmatchedEdits } from './effects/unmatched-edits.ts';
 import { hasWholeObjects, type FileRoles } from './file-roles.ts';
 import { createDiskHost, type Host } from './host.ts';
-import {
-  fileInput,
-  skippedInput,
-  stdinInput,
-  stdinName,
-  unrenderedDeliveryReason,
-  type Input,
-} from './input.ts';
-import {
-  createCompletingDeliveryFinder,
-  findDeliveryEdits,
-  listDeliveredNames,
-  toFileOptions,
-} from './kustomize/delivery-edits.ts';
+import { stdinInput, stdinName, type Input } from './input.ts';
 import {
   selectRequestedTree,
   selectTrees,
   type SelectedTree,
   type Selection,
 } from './kustomize/select-trees.ts';
-import { toCandidate } from './kustomize/target.ts';
 import { TreeInputs } from './kustomize/tree-inputs.ts';
 import { findOutcomes, type RunContext } from './kustomize/tree-outcome.ts';
 import type { MissingRenderer } from './missing-programs.ts';
 import { usesRemoteCharts, type Run } from './prepare-run.ts';
 import { describeOutsideLinks, searchPath, searchPaths, type PathSearch } from './search-paths.ts';
+import { createStandaloneInput, type SelectedFile } from './standalone-input.ts';
 import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.ts';
 
 export interface Inputs {
@@ -65,38 +47,44 @@ export interface Inputs {
    * The selected files, in the order of the report. A build may have findings in other files too.
    */
   readonly selectedNames: readonly string[];
-  /** The number of roots that were built, or that only list files and so needed no build. */
-  readonly rootCount: number;
-  /** The number of roots that were not built, as for a remote base or a missing program. */
-  readonly unbuiltRootCount: number;
-  /**
-   * The repositories in which the run also looks for CRDs outside the selected files. Each entry is
-   * the top directory of a repository that is only partly built or rendered.
-   */
-  readonly partlyCheckedRepositories: ReadonlySet<string>;
-  /** The inputs of the files that lie beside a kustomization, but that nothing uses. */
-  readonly unlisted: readonly Input[];
-  /** The values files, such as `old-values.yaml`, that no rendering of their chart has used. */
-  readonly unusedValuesFiles: readonly string[];
-  /** Problems of the run itself, such as a path that does not exist. */
-  readonly errors: readonly string[];
-  readonly warnings: readonly string[];
-  readonly isExcluded: (file: string) => boolean;
+  /** The result of step 1. */
   readonly repositories: readonly SurveyedRepository[];
-  /**
-   * Tells which kustomizations were not built. An editor shows that to the user, and the baseline
-   * keeps the entries that the run could not check.
-   */
-  readonly trees: Pick<TreeInputs, 'listPostponedRoles' | 'isInUnbuiltTree'>;
-  /** The programs that the run needed and could not start. */
-  readonly missingPrograms: readonly MissingRenderer[];
-  readonly host: Host;
-  /** The results of step 2, with one entry for each repository that needed rendering. */
+  /** The result of step 2, with one entry for each repository that needed rendering. */
   readonly deployed: readonly Deployed[];
+  /** The result of step 3, which tells which kustomizations were built and which were not. */
+  readonly trees: Pick<
+    TreeInputs,
+    'rootCount' | 'unbuiltRootCount' | 'listPostponedRoles' | 'isInUnbuiltTree'
+  >;
+  readonly leftOut: LeftOut;
+  readonly problems: RunProblems;
+  readonly isExcluded: (file: string) => boolean;
+  readonly host: Host;
   /** The values of the Secrets that the run has rendered, which the report must hide. */
   readonly secrets: KnownSecrets;
   /** Removes the temporary files. */
   readonly close: () => void;
+}
+
+/** What the builds and renderings of a run have not covered. */
+interface LeftOut {
+  /** The inputs of the files that lie beside a kustomization, but that nothing uses. */
+  readonly unlisted: readonly Input[];
+  /** The values files, such as `old-values.yaml`, that no rendering of their chart has used. */
+  readonly unusedValuesFiles: readonly string[];
+  /**
+   * The top directory of each repository that is only partly built or rendered. The run also looks
+   * for CRDs there, outside the selected files.
+   */
+  readonly partlyCheckedRepositories: ReadonlySet<string>;
+}
+
+/** Problems of the run itself, such as a path that does not exist. */
+interface RunProblems {
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+  /** The programs that the run needed and could not start. */
+  readonly missingPrograms: readonly MissingRenderer[];
 }
 
 export interface InputOptions {
@@ -145,8 +133,8 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
       const { renderDeployed } = await import('./deployed/render-deployed.ts');
       deployed.push(await renderDeployed(repository, context));
     }
-    const found = { searches, repositories, deployed };
-    return { ...(await buildInputs(found, context)), host, deployed, secrets, isExcluded, close };
+    const built = await buildInputs({ searches, repositories, deployed }, context);
+    return { ...built, repositories, deployed, isExcluded, host, secrets, close };
   } catch (error) {
     close();
     throw hideSecretsInError(error, secrets);
@@ -170,60 +158,65 @@ interface Found {
 
 /** Performs steps 3 and 4, and puts the inputs of all steps together. */
 async function buildInputs(
-  found: Found,
+  { searches, repositories, deployed }: Found,
   context: CollectContext,
-): Promise<Omit<Inputs, 'host' | 'deployed' | 'secrets' | 'isExcluded' | 'close'>> {
-  const { searches, repositories, deployed } = found;
+): Promise<Pick<Inputs, 'all' | 'groups' | 'selectedNames' | 'trees' | 'leftOut' | 'problems'>> {
   const { paths, host, isWithoutPrograms = false } = context;
-  const files = listSelectedFiles(searches);
 
   // Step 3. A tree is a kustomization with all that it includes.
   const selection = selectTrees(repositories, { isWithoutPrograms, deployed });
   const { trees, requestedTrees, argumentErrors } = planBuilds(selection, deployed, context);
-  // A file's key is its real path, because builds identify files that way. A run with no builds and
-  // no unlisted patches uses the absolute path instead, which saves thousands of system calls.
+  // A run with no builds and no unlisted patches leaves the links in its keys unresolved, which
+  // saves thousands of system calls.
   const needsRealPaths = trees.length + deployed.length + selection.unlistedPatches.size > 0;
-  const keyOf = needsRealPaths ? realPathOf : resolve;
-  // The list is reversed so that the first name wins if several links lead to one file.
-  const namesByKey = new Map(files.toReversed().map((file) => [keyOf(file), file]));
-  const treeInputs = await buildTrees(trees, deployed, namesByKey, context);
+  const filesBySearch = selectFiles(searches, needsRealPaths ? realPathOf : resolve);
+  const files = [...new Set([...filesBySearch.values()].flat())];
+  const treeInputs = await buildTrees(trees, deployed, files, context);
 
   // Step 4. A file that no tree includes is "standalone".
-  const standaloneInputs = new Map<string, Input>();
-  for (const file of files) {
-    const key = keyOf(file);
-    if (treeInputs.has(key)) continue;
-    const input = createStandaloneInput(file, key, found, selection, context);
-    if (input !== undefined) standaloneInputs.set(resolve(file), { ...input, deployedAs: [key] });
+  const standaloneFiles = files.filter(({ key }) => !treeInputs.has(key));
+  const standaloneContext = { repositories, deployed, selection, host, isWithoutPrograms };
+  const standaloneInputs = new Map<SelectedFile, Input>();
+  for (const file of standaloneFiles) {
+    const input = createStandaloneInput(file, standaloneContext);
+    if (input !== undefined) standaloneInputs.set(file, { ...input, deployedAs: [file.key] });
   }
   const stdinInputs = paths.includes('-') ? [await stdinInput()] : [];
 
-  const sources = { standaloneInputs, treeInputs, stdinInputs, requestedTrees, keyOf };
+  const sources = { standaloneInputs, treeInputs, deployed, stdinInputs, requestedTrees };
   const renderedInputs = deployed.flatMap((it) => it.inputs);
-  const { errors, warnings } = listRunProblems(found);
   return {
     all: [...standaloneInputs.values(), ...treeInputs.inputs, ...renderedInputs, ...stdinInputs],
-    groups: groupInputs(found, sources),
-    repositories,
+    groups: groupInputs(filesBySearch, sources),
+    selectedNames: [
+      ...files.map(({ name }) => name),
+      ...(stdinInputs.length > 0 ? [stdinName] : []),
+      ...treeInputs.listFilesOfSelectedRoots(),
+    ],
     trees: treeInputs,
-    selectedNames: files.concat(
-      stdinInputs.length > 0 ? stdinName : [],
-      treeInputs.listFilesOfSelectedRoots(),
-    ),
-    rootCount: treeInputs.rootCount,
-    unbuiltRootCount: treeInputs.unbuiltRootCount,
-    missingPrograms: [treeInputs, ...deployed].flatMap((it) => it.missingPrograms),
-    partlyCheckedRepositories: new Set([
-      ...selection.partlyCheckedRepositories,
-      ...deployed.flatMap((it) => it.partlyCheckedRepository ?? []),
-    ]),
-    unlisted: listUnlistedInputs(sources, selection, deployed),
-    unusedValuesFiles: files.filter(
-      (file) => isUnusedValuesFile(file, deployed, host.roles) && !treeInputs.has(keyOf(file)),
-    ),
-    errors: [...errors, ...argumentErrors, ...treeInputs.errors],
-    warnings,
+    leftOut: {
+      unlisted: listUnlistedInputs(sources, selection),
+      unusedValuesFiles: standaloneFiles
+        .filter((file) => isUnusedValuesFile(file, deployed, host.roles))
+        .map(({ name }) => name),
+      partlyCheckedRepositories: new Set([
+        ...selection.partlyCheckedRepositories,
+        ...deployed.flatMap((it) => it.partlyCheckedRepository ?? []),
+      ]),
+    },
+    problems: listRunProblems(searches, argumentErrors, sources),
   };
+}
+
+/** A file that several searches find, as `a.yaml` and `./a.yaml` for example, is one object. */
+function selectFiles(
+  searches: readonly PathSearch[],
+  keyOf: (name: string) => string,
+): Map<PathSearch, SelectedFile[]> {
+  const known = new Map<string, SelectedFile>();
+  const select = (name: string): SelectedFile =>
+    getOrCompute(known, resolve(name), () => ({ name, key: keyOf(name) }));
+  return new Map(searches.map((search) => [search, search.files.map(select)]));
 }
 
 interface BuildPlan {
@@ -250,36 +243,34 @@ function planBuilds(
 }
 
 interface InputSources {
-  /** The inputs of step 4, by absolute path. */
-  readonly standaloneInputs: ReadonlyMap<string, Input>;
+  readonly deployed: readonly Deployed[];
   readonly treeInputs: TreeInputs;
-  readonly stdinInputs: readonly Input[];
   /** The trees that `-k` names. */
   readonly requestedTrees: readonly SelectedTree[];
-  readonly keyOf: (file: string) => string;
+  readonly standaloneInputs: ReadonlyMap<SelectedFile, Input>;
+  readonly stdinInputs: readonly Input[];
 }
 
 function listUnlistedInputs(
-  { standaloneInputs, keyOf }: InputSources,
+  { standaloneInputs, deployed }: InputSources,
   { unlistedFiles }: Selection,
-  deployed: readonly Deployed[],
 ): Input[] {
-  const isUnused = (key: string): boolean =>
+  const isUnused = ({ key }: SelectedFile): boolean =>
     unlistedFiles.has(key) && !deployed.some((it) => it.hasRendered(key));
-  return [...standaloneInputs].filter(([file]) => isUnused(keyOf(file))).map(([, input]) => input);
+  return [...standaloneInputs].filter(([file]) => isUnused(file)).map(([, input]) => input);
 }
 
 function groupInputs(
-  { searches, deployed }: Found,
-  { standaloneInputs, treeInputs, stdinInputs, requestedTrees, keyOf }: InputSources,
+  filesBySearch: ReadonlyMap<PathSearch, readonly SelectedFile[]>,
+  { standaloneInputs, treeInputs, deployed, stdinInputs, requestedTrees }: InputSources,
 ): Inputs['groups'] {
   const groups = new Map<string, readonly Input[]>();
-  for (const { path, files, roots: searchedDirectories } of searches) {
+  for (const [{ path, roots: searchedDirectories }, files] of filesBySearch) {
     // Only directories get a group, because a named file is allowed to have no objects.
     if (searchedDirectories.length === 0) continue;
-    const keys = files.map((file) => keyOf(file));
+    const keys = files.map(({ key }) => key);
     groups.set(path, [
-      ...files.flatMap((file) => standaloneInputs.get(resolve(file)) ?? []),
+      ...files.flatMap((file) => standaloneInputs.get(file) ?? []),
       ...treeInputs.inputsFor(keys),
       ...deployed.flatMap((it) => it.inputsFor(keys)),
     ]);
@@ -290,38 +281,42 @@ function groupInputs(
   return groups;
 }
 
-const listRunProblems = ({ searches, deployed }: Found): Pick<Inputs, 'errors' | 'warnings'> => ({
-  errors: [...searches, ...deployed].flatMap((it) => [...it.errors]),
+const listRunProblems = (
+  searches: readonly PathSearch[],
+  argumentErrors: readonly string[],
+  { deployed, treeInputs }: InputSources,
+): RunProblems => ({
+  errors: [
+    ...[...searches, ...deployed].flatMap((it) => [...it.errors]),
+    ...argumentErrors,
+    ...treeInputs.errors,
+  ],
   warnings: [
     ...searches.flatMap(describeOutsideLinks),
     ...deployed.flatMap((it) => [...it.warnings]),
   ],
+  missingPrograms: [treeInputs, ...deployed].flatMap((it) => it.missingPrograms),
 });
-
-const listSelectedFiles = (searches: readonly PathSearch[]): string[] =>
-  uniqueBy(
-    searches.flatMap((it) => it.files),
-    (file) => resolve(file),
-  );
 
 /**
  * Runs kustomize on the trees. The result also has the builds of step 2, and a finding for each
  * edit that changes nothing, such as an `images` entry that matches no container.
- * @param names The path that the report shows for each selected file, by the file's key.
  */
 async function buildTrees(
   trees: readonly SelectedTree[],
   deployed: readonly Deployed[],
-  names: ReadonlyMap<string, string>,
+  files: readonly SelectedFile[],
   context: CollectContext,
 ): Promise<TreeInputs> {
   const { run, isWithoutPrograms = false } = context;
   const built = await findOutcomes(trees, context);
   const outcomes = new Map([...built, ...deployed.flatMap((it) => [...it.outcomes])]);
-  const inputs = new TreeInputs(outcomes, names);
+  // The list is reversed so that the first name wins if several links lead to one file.
+  const namesByKey = new Map(files.toReversed().map(({ name, key }) => [key, name]));
+  const inputs = new TreeInputs(outcomes, namesByKey);
   if (isWithoutPrograms) return inputs;
   const scope = {
-    isNamed: (file: string) => names.has(file),
+    isNamed: (key: string) => namesByKey.has(key),
     // With --exclude, a kustomization that the run does not see may need an edit that seems unused.
     hasAllUsers: run.settings.exclude.length === 0,
   };
@@ -331,101 +326,15 @@ async function buildTrees(
 }
 
 function isUnusedValuesFile(
-  file: string,
+  { name, key }: SelectedFile,
   deployed: readonly Deployed[],
   roles: FileRoles,
 ): boolean {
-  if (deployed.length === 0 || roles.of(file) !== 'chart-values') return false;
+  if (deployed.length === 0 || roles.of(name) !== 'chart-values') return false;
   // Helm reads `values.yaml` and `values.schema.json` without being told to.
-  if (/^values\.yaml$|\.json$/.test(basename(file))) return false;
-  const key = realPathOf(file);
+  if (/^values\.yaml$|\.json$/.test(basename(name))) return false;
   // `hasRendered` is true for each values file of a rendered chart, even for an unused one.
   return deployed.some((it) => it.hasRendered(key) && !it.usedValues.has(key));
-}
-
-/**
- * Returns the input for a file that no kustomization lists. The templates and values of a rendered
- * chart get none, because Helm's output is checked instead.
- * @param key The file's path from `keyOf`.
- */
-function createStandaloneInput(
-  file: string,
-  key: string,
-  found: Found,
-  { unlistedPatches, unlistedFluxFiles }: Selection,
-  { host: { sources, roles }, isWithoutPrograms = false }: CollectContext,
-): Input | undefined {
-  const unsavedText = sources.unsavedTexts.get(key);
-  const isRendered = (): boolean => found.deployed.some((it) => it.hasRendered(key));
-  const completeInput = (): Input => fileInput(file, {}, unsavedText);
-  const patchInput = (incompleteReason: string): Input => ({
-    ...fileInput(file, { completeness: 'patch' }, unsavedText),
-    incompleteReason,
-  });
-
-  switch (roles.of(file)) {
-    case 'chart-template':
-      return isRendered() ? undefined : skippedInput(file, 'chart-template');
-    case 'chart-values':
-      return isRendered() ? undefined : skippedInput(file, 'other');
-    case 'other':
-      return skippedInput(file, 'other');
-    case 'chart-crd':
-      // Helm writes no last-applied annotation, so this fact lifts kubectl's limit on the size.
-      return { ...completeInput(), facts: ['installed-by-helm'] };
-    case 'chart-data':
-      return patchInput('a template of its chart reads this file');
-    case 'patch':
-      return patchInput('this file is a patch for kubeadm');
-    case 'manifest':
-      break;
-  }
-  if (unlistedPatches.has(key))
-    return { ...patchInput('no kustomization uses this patch'), facts: ['unused-patch'] };
-  // Without programs, the deliveries are not rendered, so the effect of their patches is estimated.
-  // An unlisted Flux file needs no estimate, because its missing fields are only warnings.
-  if (isWithoutPrograms && !unlistedFluxFiles.has(key)) {
-    const [edits] = found.repositories.flatMap((it) => findDeliveryEdits(key, it, sources) ?? []);
-    if (edits !== undefined)
-      return {
-        ...fileInput(file, toFileOptions(edits, key), unsavedText),
-        listBuiltNames: (written) => listDeliveredNames(written, edits),
-      };
-  }
-  // A file that a delivery has rendered must be complete, even if it is an unlisted Flux file. In
-  // the other unlisted Flux files, the fact turns missing fields into warnings.
-  if (isRendered()) return completeInput();
-  if (unlistedFluxFiles.has(key)) return { ...completeInput(), facts: ['unlisted-flux-file'] };
-  return createInputIfPatchedByDelivery(file, key, found, sources) ?? completeInput();
-}
-
-/**
- * Allows an object to lack fields that an unrendered delivery may add. For example, a Flux
- * Kustomization may patch in a Deployment's `image`. Returns undefined if no such delivery can
- * complete any object of the file.
- */
-function createInputIfPatchedByDelivery(
-  file: string,
-  key: string,
-  { repositories, deployed }: Found,
-  sources: Host['sources'],
-): Input | undefined {
-  const [finder] = repositories.flatMap(
-    (it) => createCompletingDeliveryFinder(key, it, sources, deployed) ?? [],
-  );
-  if (finder === undefined) return undefined;
-  const findCompletingDelivery = (value: Json | undefined): string | undefined =>
-    isJsonObject(value) ? finder(toCandidate(value, { file: key, value })) : undefined;
-  const [completingDelivery] = sources
-    .objectsOf(key)
-    .flatMap(({ value }) => findCompletingDelivery(value) ?? []);
-  if (completingDelivery === undefined) return undefined;
-  const isComplete = (object: JsonObject): boolean => findCompletingDelivery(object) === undefined;
-  return {
-    ...fileInput(file, { completeness: 'partial', isComplete }, sources.unsavedTexts.get(key)),
-    completingDelivery,
-    incompleteReason: unrenderedDeliveryReason,
-  };
 }
 
 /**

@@ -104,7 +104,7 @@ const isOtherFile: Counter = (result, { role, objectId }) =>
 
 export function countResults(
   results: Results,
-  { rootCount, unbuiltRootCount, deployed }: Inputs,
+  { trees: { rootCount, unbuiltRootCount }, deployed }: Inputs,
 ): Omit<ValidateCounts, 'ignoredDiagnostics'> {
   const files = [...Map.groupBy([...results], ([{ name }]) => name).values()];
   const sum = (counter: Counter): number =>

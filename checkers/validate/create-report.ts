@@ -123,7 +123,7 @@ function assembleReport(
 
   const warnings = [
     ...run.misplacedSettings,
-    ...inputs.warnings,
+    ...inputs.problems.warnings,
     ...schemaProblems.warnings,
     ...(namesDirectory(run) ? [] : describeUnusedValues(inputs, run)),
     ...describeUnusedIgnores(runFacts.listUnusedPatterns(ignored), run),
@@ -160,9 +160,9 @@ function listRunErrors(
   notRendered: readonly NotRenderedSource[],
 ): string[] {
   // An editor marks each affected file instead, and shows no message at each save.
-  const missingPrograms = isEditor(run) ? [] : inputs.missingPrograms;
+  const missingPrograms = isEditor(run) ? [] : inputs.problems.missingPrograms;
   return [
-    ...inputs.errors,
+    ...inputs.problems.errors,
     ...checked.errors,
     ...describeUncheckedPaths(inputs, checked.results, notRendered),
     ...describeMissingPrograms(missingPrograms),

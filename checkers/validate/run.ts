@@ -210,7 +210,7 @@ function listUnsearchedCrdDirectories(inputs: Inputs, run: Run): string[] {
   const hasCrdsFlag = run.settings.crds.length > 0 && run.bounds?.crds === undefined;
   return hasCrdsFlag
     ? []
-    : [...inputs.partlyCheckedRepositories, ...findUnsearchedBaselineDirectory(run)];
+    : [...inputs.leftOut.partlyCheckedRepositories, ...findUnsearchedBaselineDirectory(run)];
 }
 
 /**

@@ -22,7 +22,7 @@ export function listPartlyCheckedFiles(
   inputs: Inputs,
   decisions: Decisions,
 ): Partial<ValidateReport> {
-  const { unusedValuesFiles } = inputs;
+  const { unlisted, unusedValuesFiles } = inputs.leftOut;
   const unrenderedTemplates = inputs.deployed
     .flatMap((it) => it.listUnrenderedTemplates())
     .filter((it) => !inputs.isExcluded(it));
@@ -34,7 +34,7 @@ export function listPartlyCheckedFiles(
     ),
     ({ file }) => file,
   );
-  const unlistedFiles = inputs.unlisted
+  const unlistedFiles = unlisted
     .filter((input) => hasObjects(results.get(input)))
     .map(({ name }) => name);
   const uncheckedFiles = listUncheckedFiles(decisions);

@@ -172,7 +172,7 @@ export class BaselineRun {
     if (entry.code === 'server-warning' && this.#newErrors.some(isAboutSameKind)) return true;
     // A file that is gone may have moved into a chart or a kustomization that cannot be rendered now.
     this.#hasStoppedCheck ??=
-      this.#newErrors.some(stopsCheck) || this.#context.inputs.missingPrograms.length > 0;
+      this.#newErrors.some(stopsCheck) || this.#context.inputs.problems.missingPrograms.length > 0;
     return this.#hasStoppedCheck && isGone(resolve(this.#baseline.directory, entry.file));
   }
 }

@@ -132,7 +132,7 @@ export class CheckedScope {
 
 /** Collects the gaps from three sources: the renderings, the inputs, and the findings. */
 function findIncompleteChecks(
-  { deployed, unusedValuesFiles }: Inputs,
+  { deployed, leftOut: { unusedValuesFiles } }: Inputs,
   results: Results,
 ): IncompleteChecks {
   // `deployed` has the rendered charts and deliveries of each repository.

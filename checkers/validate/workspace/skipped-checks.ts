@@ -116,7 +116,7 @@ function findSkippedCheck(checked: CheckedFile): SkippedCheck | undefined {
     return { check: 'the chart is not rendered', reason: noProgramsReason };
   if (report.unrenderedTemplates?.includes(file) === true)
     return { check: 'this template is not checked', reason: because('no case enables it') };
-  if (inputs.unusedValuesFiles.includes(file))
+  if (inputs.leftOut.unusedValuesFiles.includes(file))
     return {
       check: 'these values are not checked',
       reason: because('the setting eachValues omits them'),
