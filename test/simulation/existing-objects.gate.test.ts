@@ -21,7 +21,9 @@ describe('the removal of surplus Nodes', () => {
     ['keeps it if it is not labeled as simulated', { labels: {} }, []],
   ])('%s', (_, changes, expected) => {
     const node = { ...third, metadata: { ...third.metadata, ...changes } };
-    expect(summarize(reconcile(createSurplusNodeRemover(2), [node]))).toEqual(expected);
+    expect(summarize(reconcile(createSurplusNodeRemover({ nodeCount: 2 }), [node]))).toEqual(
+      expected,
+    );
   });
 });
 
