@@ -2,93 +2,65 @@
 // Only modules that are reachable from the declarations of the entry points are included. The
 // options of startCluster are generated from the flag table, with each flag's help as the comment.
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, posix } from 'node:path';
+import { API, TypeFormatFlags } from 'typescript/sync';
 import { bundleToString, importString } from './esbuild.mjs';
-import { entryPoints, fromRoot, readJson } from './project.mjs';
+import { entryPoints, fromRoot } from './project.mjs';
 
-/** @import { SourceFile, TypeChecker } from 'typescript' */
-/** @typedef {typeof import('typescript')} TypeScript */
 /** @typedef {typeof import('../cluster/flags/library-options.ts')} OptionsModule */
 
 const optionsFile = 'cluster/flags/library-options.ts';
 const builtInTypesFile = 'schemas/built-in-types.d.ts';
-const checksumFile = 'dist/library-types.json';
 const moduleTypes = { 'dist/bundle/types': 'module', 'dist/bundle/types-commonjs': 'commonjs' };
 
-/**
- * Importing the compiler would also scan it for named exports, which doubles its load time.
- *
- * @type {(name: 'typescript') => TypeScript}
- */
-const require = createRequire(import.meta.url);
+/** This matches the path in `from './a.ts'` and in `import("./a.ts")`. */
+const sourceImport = /(?<=(?:from |import\()['"])\.[^'"]+\.ts(?=['"])/g;
 
-async function buildDeclarations() {
-  const ts = require('typescript');
-  const sources = findReachableSources(ts);
-  const flagsDirectory = dirname(optionsFile);
-  const flagSources = readdirSync(fromRoot(flagsDirectory), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ts'))
-    .map((name) => `${flagsDirectory}/${name}`);
-  const inputs = [
-    ...new Set([...sources, ...flagSources, 'runtime/options/flag-parser.ts', builtInTypesFile]),
-  ];
-  const program = ts.createProgram(
-    inputs.map((input) => fromRoot(input)),
-    {
-      // Other modules need not be read, because these files annotate everything that they export.
-      noResolve: true,
-      declaration: true,
-      emitDeclarationOnly: true,
-      target: ts.ScriptTarget.ESNext,
-      module: ts.ModuleKind.NodeNext,
-      lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
-      types: [],
-    },
-  );
+const sources = new Set(Object.values(entryPoints));
+
+using compiler = new API();
+const program = compiler.createProgram(
+  [...sources].map((source) => fromRoot(source)),
+  compiler.parseConfigFile(fromRoot('tsconfig.json')).options,
+);
+
+/** @param {string} source */
+function emitDeclarations(source) {
+  const [output] = program.getDeclarationEmit([fromRoot(source)]).outputFiles.values();
+  assert(output, `the compiler wrote no declarations for ${source}`);
+  // The reference lets projects compile that do not list `esnext.disposable` in their own `lib`.
+  return output.text.includes('Symbol.asyncDispose')
+    ? `/// <reference lib="esnext.disposable" />\n${output.text}`
+    : output.text;
+}
+
+/** Expands the mapped type FlagOptions into an interface, so that editors show each option's help. */
+async function formatOptions() {
+  // The module is bundled, because Node.js does not strip types below a node_modules directory.
   const options = /** @type {OptionsModule} */ (await importString(bundleToString(optionsFile)));
-  for (const source of sources) {
-    const file = program.getSourceFile(fromRoot(source));
-    assert(file, `${source} does not exist`);
-    /** @param {string} text */
-    const write = (text) => {
-      writeForEachFormat(source.replace(/\.ts$/, '.d.ts'), addLibReference(text));
-    };
-    if (source === optionsFile) write(formatOptions(ts, program.getTypeChecker(), file, options));
-    else
-      program.emit(
-        file,
-        (_, text) => {
-          write(text);
-        },
-        undefined,
-        true,
-      );
-  }
-  writeForEachFormat(builtInTypesFile, readFileSync(fromRoot(builtInTypesFile), 'utf8'));
-  for (const [directory, type] of Object.entries(moduleTypes))
-    writeFileSync(fromRoot(directory, 'package.json'), `{ "type": "${type}" }\n`);
-
-  const checksums = [...inputs, 'scripts/build-dts.mjs'].map((path) => [path, checksumOf(path)]);
-  writeFileSync(fromRoot(checksumFile), JSON.stringify(Object.fromEntries(checksums)));
+  const { checker } = program.getProject();
+  const file = program.getSourceFile(fromRoot(optionsFile));
+  const module = file && checker.getSymbolAtLocation(file);
+  const symbol = module && checker.getMemberInModuleExports(module, 'FlagOptions');
+  assert(symbol, `${optionsFile} does not export FlagOptions`);
+  const properties = checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol));
+  assert.equal(properties.length, options.optionRows.size, 'FlagOptions must have every option');
+  const lines = properties.map((property) => {
+    const type = checker.typeToString(
+      checker.getTypeOfSymbol(property),
+      undefined,
+      TypeFormatFlags.NoTruncation,
+    );
+    const flag = options.optionRows.get(property.name);
+    assert(flag, `the option ${property.name} has no flag`);
+    const help = options.replaceFlagsWithOptions(flag.help).replace(/\.?$/, '.');
+    const defaultValue = flag.default ? ` Default: ${flag.default}.` : '';
+    const comment = `${help.charAt(0).toUpperCase()}${help.slice(1)}${defaultValue}`;
+    return `    /** ${comment} */\n    readonly ${property.name}?: ${type};`;
+  });
+  return `export interface FlagOptions {\n${lines.join('\n')}\n}\n`;
 }
-
-function isUpToDate() {
-  const outputs = [checksumFile, ...Object.keys(moduleTypes)];
-  if (!outputs.every((path) => existsSync(fromRoot(path)))) return false;
-  const checksums = /** @type {Record<string, string>} */ (readJson(checksumFile));
-  return Object.entries(checksums).every(
-    ([path, checksum]) => existsSync(fromRoot(path)) && checksumOf(path) === checksum,
-  );
-}
-
-/** @param {string} path */
-const checksumOf = (path) =>
-  createHash('sha256')
-    .update(readFileSync(fromRoot(path)))
-    .digest('hex');
 
 /**
  * @param {string} name
@@ -102,64 +74,12 @@ function writeForEachFormat(name, text) {
   }
 }
 
-/**
- * The reference lets projects compile that do not list `esnext.disposable` in their own `lib`.
- *
- * @param {string} text
- */
-const addLibReference = (text) =>
-  text.includes('Symbol.asyncDispose')
-    ? `/// <reference lib="esnext.disposable" />\n${text}`
-    : text;
-
-/**
- * Returns the entry points and every source that their declarations import, directly or not.
- *
- * @param {TypeScript} ts
- */
-function findReachableSources(ts) {
-  const sources = new Set(Object.values(entryPoints));
-  for (const source of sources) {
-    if (source === optionsFile) continue;
-    const text = readFileSync(fromRoot(source), 'utf8');
-    const { outputText } = ts.transpileDeclaration(text, { fileName: source });
-    for (const { fileName } of ts.preProcessFile(outputText).importedFiles) {
-      if (fileName.startsWith('.') && !fileName.endsWith('/built-in-types.js'))
-        sources.add(posix.join(dirname(source), fileName));
-    }
-  }
-  return [...sources];
+// The loop also visits the sources that it adds.
+for (const source of sources) {
+  const text = source === optionsFile ? await formatOptions() : emitDeclarations(source);
+  writeForEachFormat(source.replace(/\.ts$/, '.d.ts'), text);
+  for (const [path] of text.matchAll(sourceImport)) sources.add(posix.join(dirname(source), path));
 }
-
-/**
- * Expands the mapped type FlagOptions into an interface, so that editors show each option's help.
- *
- * @param {TypeScript} ts
- * @param {TypeChecker} checker
- * @param {SourceFile} file
- * @param {OptionsModule} options
- */
-function formatOptions(ts, checker, file, options) {
-  const module = checker.getSymbolAtLocation(file);
-  const symbol = module && checker.tryGetMemberInModuleExports('FlagOptions', module);
-  assert(symbol, `${optionsFile} does not export FlagOptions`);
-  const properties = checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol));
-  assert(properties.length > 0, 'FlagOptions is empty: add the modules that it needs to `inputs`');
-  const lines = properties.map((property) => {
-    const type = checker.typeToString(
-      checker.getTypeOfSymbol(property),
-      undefined,
-      ts.TypeFormatFlags.NoTruncation,
-    );
-    const flag = options.optionRows.get(property.name);
-    assert(flag, `the option ${property.name} has no flag`);
-    const help = options.replaceFlagsWithOptions(flag.help).replace(/\.?$/, '.');
-    const defaultValue = flag.default ? ` Default: ${flag.default}.` : '';
-    const comment = `${help.charAt(0).toUpperCase()}${help.slice(1)}${defaultValue}`;
-    return `    /** ${comment} */\n    readonly ${property.name}?: ${type};`;
-  });
-  return `export interface FlagOptions {\n${lines.join('\n')}\n}\n`;
-}
-
-// This takes two seconds, so it is skipped, and the compiler not loaded, if no input changed.
-if (!isUpToDate()) await buildDeclarations();
+writeForEachFormat(builtInTypesFile, readFileSync(fromRoot(builtInTypesFile), 'utf8'));
+for (const [directory, type] of Object.entries(moduleTypes))
+  writeFileSync(fromRoot(directory, 'package.json'), `{ "type": "${type}" }\n`);

@@ -45,7 +45,7 @@ function copy(path, directory) {
 
 // vsce has native parts for signing and for credentials, which packing does not need.
 await installPackagesOf(source, ['--ignore-scripts']);
-const compiler = 'node_modules/typescript-native/bin/tsc';
+const compiler = 'node_modules/typescript/bin/tsc';
 runStep("checking the extension's types", [process.execPath, compiler, '--project', source]);
 rmSync(fromRoot(outdir), { recursive: true, force: true });
 

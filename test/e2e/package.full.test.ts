@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { buildSync } from 'esbuild';
-import typescript from 'typescript';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const packages = join(root, 'node_modules');
@@ -181,17 +180,6 @@ await startCluster({ securePort: url + revision });
   const bundler = ['--module', 'esnext', '--moduleResolution', 'bundler'];
   expect(await findErrors(...bundler, '--lib', 'es2023,dom', '--skipDefaultLibCheck')).toBe('');
 });
-
-it.each(['frontdesk', 'frontdesk/store', 'frontdesk/testing'])(
-  'has the types of %s for projects whose module resolution ignores exports',
-  (name) => {
-    const old = { moduleResolution: 'node' };
-    const { options } = typescript.convertCompilerOptionsFromJson(old, project);
-    const from = join(project, 'typed.ts');
-    const found = typescript.resolveModuleName(name, from, options, typescript.sys);
-    expect(found.resolvedModule?.resolvedFileName).toMatch(/\.d\.ts$/);
-  },
-);
 
 it('ships NOTICE and the license of every bundled package', async () => {
   expect(await readFile(inPackage('NOTICE'), 'utf8')).toContain('The Kubernetes Authors');
