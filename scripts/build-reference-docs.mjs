@@ -2,7 +2,7 @@
 // it. With --check, it writes nothing and exits with code 1 if a page is out of date.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { createServer } from 'node:net';
@@ -246,9 +246,9 @@ async function scrape(url, options = {}) {
 
 /** Starts a temporary server and returns the text of its two metrics endpoints. */
 async function scrapeServer() {
-  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-metrics-'));
-  for (const [name, text] of Object.entries(configFiles(directory)))
-    await writeFile(join(directory, name), text);
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'frontdesk-metrics-'));
+  for (const [name, text] of Object.entries(configFiles(directory.path)))
+    await writeFile(join(directory.path, name), text);
   const storeUrl = `http://127.0.0.1:${await freePort()}`;
   const flags = [
     '--secure-port=0',
@@ -261,13 +261,13 @@ async function scrapeServer() {
     `--listen-metrics-urls=${storeUrl}`,
   ];
   const server = spawn(process.execPath, [program, 'serve', ...flags], {
-    cwd: directory,
+    cwd: directory.path,
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const exited = once(server, 'exit');
   try {
     for await (const line of createInterface(server.stdout)) {
-      const ca = await readFile(join(directory, 'frontdesk-data/pki/ca.crt'));
+      const ca = await readFile(join(directory.path, 'frontdesk-data/pki/ca.crt'));
       const options = { ca, headers: { authorization: 'Bearer token' } };
       const [apiUrl = ''] = /https:[^"]+/.exec(line) ?? [];
       return { api: await scrape(apiUrl, options), store: await scrape(storeUrl) };
@@ -276,7 +276,6 @@ async function scrapeServer() {
   } finally {
     server.kill();
     await exited;
-    await rm(directory, { recursive: true });
   }
 }
 

@@ -1,6 +1,6 @@
 // The entry point of `frontdesk try`, as in `tryInstall({ path: 'charts/shop' })`. `runTry` goes
 // through the stages that README.md describes.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asClusterError } from '../../cluster/cluster-error.ts';
@@ -42,10 +42,11 @@ export async function tryInstall(options: TryOptions): Promise<TryReport> {
 
 export async function runTry(given: TrySettings, hooks: TryHooks = {}): Promise<TryReport> {
   given.signal?.throwIfAborted();
-  return withTemporaryDirectory(async (directory) => {
-    const plan = await loadPlan(given, directory);
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'frontdesk-try-'));
+  try {
+    const plan = await loadPlan(given, directory.path);
     const settings = await selectReleases(plan, given);
-    return withTrial(settings, hooks.onStart, async (trial) => {
+    return await withTrial(settings, hooks.onStart, async (trial) => {
       const results = await withSideInstallations(plan, settings, () =>
         runPhases(trial, plan, hooks),
       );
@@ -60,16 +61,7 @@ export async function runTry(given: TrySettings, hooks: TryHooks = {}): Promise<
       await hooks.onReport?.(report, trial, verdict);
       return report;
     });
-  }).catch((error: unknown) => {
+  } catch (error) {
     throw hideSecretsInError(error, given.secrets);
-  });
-}
-
-async function withTemporaryDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {
-  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-try-'));
-  try {
-    return await use(directory);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
   }
 }

@@ -5,10 +5,9 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readFileSync,
   renameSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -26,22 +25,20 @@ export function ensureUnpacked(parent: string, name: string, readArchive: () => 
   assertPrivate(parent);
   const target = join(parent, name);
   if (isComplete(target)) return target;
-  const temporary = mkdtempSync(`${target}.partial-`);
+  using temporary = mkdtempDisposableSync(`${target}.partial-`);
   try {
-    const paths = extract(gunzipSync(readArchive()), temporary);
-    writeFileSync(join(temporary, indexName), paths.join('\n'));
+    const paths = extract(gunzipSync(readArchive()), temporary.path);
+    writeFileSync(join(temporary.path, indexName), paths.join('\n'));
     // Each file appears whole, and the directory stays, because other processes may be using it.
     for (const path of [...paths, indexName]) {
       const file = join(target, path);
       if (path !== indexName && existsSync(file)) continue;
       mkdirSync(dirname(file), { recursive: true });
-      renameSync(join(temporary, path), file);
+      renameSync(join(temporary.path, path), file);
     }
   } catch (error) {
     // On Windows, a rename fails if a concurrent process finished first and has the file open.
     if (!isComplete(target)) throw error;
-  } finally {
-    rmSync(temporary, { recursive: true, force: true });
   }
   return target;
 }

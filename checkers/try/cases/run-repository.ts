@@ -2,7 +2,7 @@
 // 'charts/*', upgradeFromRef: 'origin/main' })`. It selects the cases, takes their old versions
 // from git, and runs them in parallel.
 import { statSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { asClusterError } from '../../../cluster/cluster-error.ts';
@@ -82,32 +82,28 @@ export async function withSchedule<T>(
   if (upgradeFromRef === undefined && !onlyChanged)
     return run({ cases, skipped, parallel, failOptions });
 
-  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-try-'));
-  try {
-    let scheduled: readonly ScheduledCase[] = cases;
-    let changedFiles: ChangedFiles | undefined;
-    let baseTree: OldTree | undefined;
-    if (upgradeFromRef !== undefined) {
-      const mergeBase = await git.findMergeBase(await git.resolveCommit(upgradeFromRef));
-      // Commits on the base branch after the merge base are not a part of the change.
-      const tree = await OldTree.open(git, upgradeFromRef, directory, base && mergeBase);
-      scheduled = await addOldVersions(cases, tree);
-      changedFiles = await ChangedFiles.since(mergeBase, git, selection);
-      if (base !== undefined) baseTree = tree;
-    }
-    if ((onlyChanged || base !== undefined) && changedSince !== undefined) {
-      const commit = await git.findMergeBase(await git.resolveCommit(changedSince));
-      baseTree ??= await OldTree.open(git, commit, await mkdtemp(join(directory, 'base-')));
-      scheduled = await addBaseVersions(
-        scheduled,
-        baseTree,
-        async (it) => !onlyChanged || (await hasChangedSettings(git, commit, it, selection.config)),
-      );
-    }
-    return await run({ cases: scheduled, skipped, parallel, failOptions, changedFiles });
-  } finally {
-    await rm(directory, { recursive: true, force: true });
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'frontdesk-try-'));
+  let scheduled: readonly ScheduledCase[] = cases;
+  let changedFiles: ChangedFiles | undefined;
+  let baseTree: OldTree | undefined;
+  if (upgradeFromRef !== undefined) {
+    const mergeBase = await git.findMergeBase(await git.resolveCommit(upgradeFromRef));
+    // Commits on the base branch after the merge base are not a part of the change.
+    const tree = await OldTree.open(git, upgradeFromRef, directory.path, base && mergeBase);
+    scheduled = await addOldVersions(cases, tree);
+    changedFiles = await ChangedFiles.since(mergeBase, git, selection);
+    if (base !== undefined) baseTree = tree;
   }
+  if ((onlyChanged || base !== undefined) && changedSince !== undefined) {
+    const commit = await git.findMergeBase(await git.resolveCommit(changedSince));
+    baseTree ??= await OldTree.open(git, commit, await mkdtemp(join(directory.path, 'base-')));
+    scheduled = await addBaseVersions(
+      scheduled,
+      baseTree,
+      async (it) => !onlyChanged || (await hasChangedSettings(git, commit, it, selection.config)),
+    );
+  }
+  return await run({ cases: scheduled, skipped, parallel, failOptions, changedFiles });
 }
 
 /**
