@@ -75,7 +75,10 @@ export async function writeOutput(
 const fileSyscalls: readonly unknown[] = ['open', 'write', 'fsync', 'close', 'rename'];
 
 const isFileError = (error: unknown): error is Error =>
-  Error.isError(error) && 'syscall' in error && fileSyscalls.includes(error.syscall);
+  typeof error === 'object' &&
+  error !== null &&
+  'syscall' in error &&
+  fileSyscalls.includes(error.syscall);
 
 async function writeToFile(
   path: string,
@@ -90,8 +93,10 @@ async function writeToFile(
 async function writeToStdout(contents: FileContents, options: OutputOptions): Promise<void> {
   await writeToDescriptor(stdoutFd, contents, options, async () => {
     for await (const chunk of typeof contents === 'string' ? [contents] : contents) {
-      const error = await new Promise((resolve) => process.stdout.write(chunk, resolve));
-      if (Error.isError(error)) throw error;
+      const error = await new Promise<Error | null | undefined>((resolve) =>
+        process.stdout.write(chunk, resolve),
+      );
+      if (error) throw error;
     }
   });
 }

@@ -118,6 +118,9 @@ const sizeOf = (files: readonly SnapshotFile[]): number =>
   files.reduce((sum, { path }) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
 
 /** Node.js gives the name of the system's error, and LMDB only its text. */
-const isDiskFullError = (error: unknown): boolean =>
-  Error.isError(error) &&
-  (/ENOSPC|no space left/i.test(error.message) || isDiskFullError(error.cause));
+function isDiskFullError(error: unknown): boolean {
+  if (typeof error !== 'object' || error === null) return false;
+  // Safe because both properties are optional. Under Jest, `instanceof` misses errors of Node.js.
+  const { message = '', cause } = error as Partial<Error>;
+  return /ENOSPC|no space left/i.test(message) || isDiskFullError(cause);
+}
