@@ -11,6 +11,7 @@ import { createObjects, generateRounds } from './garbage-collection/rounds.ts';
 import { listObjects, openOurs, openReference } from './garbage-collection/sides.ts';
 import { itNeeding } from '../support/needing.ts';
 import { seed } from '../support/seeds.ts';
+import { expectFewWithoutVerdict } from '../support/no-verdict.ts';
 
 const itWithServer = itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary));
 const maxPolls = 60;
@@ -165,7 +166,9 @@ itWithServer(
       const graphs = generateGraphs(random);
       const sides = [await openOurs(), await openReference(kubeconfigPath)];
       await Promise.all(sides.map((side) => createObjects(side, graphs)));
-      for (const [index, round] of generateRounds(random, graphs).entries()) {
+      const rounds = generateRounds(random, graphs);
+      const overlooked = [];
+      for (const [index, round] of rounds.entries()) {
         // In the first rounds, the collector still has what it saw before the CRD gained a version.
         const isKilled = index > 1 && random.chance(0.7);
         const results = await Promise.all(
@@ -181,7 +184,10 @@ itWithServer(
         const unequal = await findUnequal(sides, graphs, differing);
         expect([title, unequal?.ours]).toEqual([title, unequal?.reference]);
         expect(differing.length).toBeLessThan(graphs.length / 2);
+        for (const { id } of differing)
+          if (!isSettled(reference.ends[id], reference.rules)) overlooked.push({ title, id });
       }
+      expectFewWithoutVerdict(overlooked, rounds.length * graphs.length);
     }),
   1_200_000,
 );

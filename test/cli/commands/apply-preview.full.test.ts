@@ -4,13 +4,29 @@ import { dirname, join } from 'node:path';
 import { describeWithRealCluster, startRealCluster } from '../../client/real-cluster.ts';
 import { until } from '../../support/until.ts';
 import { runCli } from '../in-process.ts';
-import { checkPreviews, previewedKinds, widgetCrd } from './preview-histories.ts';
+import {
+  checkHistory,
+  checkPreviews,
+  emptiedListHistories,
+  previewedKinds,
+  widgetCrd,
+} from './preview-histories.ts';
+
+/**
+ * kube-apiserver rejects an apply that removes the last item of a list that another manager owns, as
+ * docs/reference/differences.md lists. A null that the manifest itself has is not that bug.
+ */
+function isServerBug(stderr, { spec }) {
+  const [, field] = /spec\.(\w+) in body must be of type array: "null"/.exec(stderr) ?? [];
+  return field !== undefined && (spec[field] === undefined || spec[field]?.length === 0);
+}
 
 describeWithRealCluster('on kube-apiserver', () => {
   let cluster;
   const cli = {
     run: (...args) => runCli([...args, '--kubeconfig', cluster.kubeconfigPath]),
     client: () => cluster.client,
+    isServerBug,
     async write(name, manifest) {
       const path = join(dirname(cluster.kubeconfigPath), name);
       await writeFile(path, JSON.stringify(manifest));
@@ -33,5 +49,12 @@ describeWithRealCluster('on kube-apiserver', () => {
       await checkPreviews(cli, type, 20);
     },
     600_000,
+  );
+
+  it.each(emptiedListHistories)(
+    'a move $title that empties a shared list has no verdict',
+    async ({ steps }) => {
+      expect(await checkHistory(cli, steps)).toEqual(['equal', 'equal', 'no verdict']);
+    },
   );
 });

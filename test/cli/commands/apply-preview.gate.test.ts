@@ -1,7 +1,13 @@
 // `diff` and a server dry run show what the apply then does.
 import { configMap, namespace } from '../../support/objects/objects.ts';
 import { useCli } from '../in-process.ts';
-import { checkPreviews, previewedKinds, widgetCrd } from './preview-histories.ts';
+import {
+  checkHistory,
+  checkPreviews,
+  emptiedListHistories,
+  previewedKinds,
+  widgetCrd,
+} from './preview-histories.ts';
 
 const cli = useCli();
 
@@ -12,6 +18,14 @@ it.each(previewedKinds)(
     await checkPreviews(cli, type, 3);
   },
   600_000,
+);
+
+it.each(emptiedListHistories)(
+  'the previews of a move $title that empties a shared list equal the apply',
+  async ({ steps }) => {
+    expect((await cli.apply(widgetCrd())).code).toBe(0);
+    expect(await checkHistory(cli, steps)).toEqual(['equal', 'equal', 'equal']);
+  },
 );
 
 const run = async (objects, ...words) =>

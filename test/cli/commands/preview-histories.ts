@@ -3,6 +3,8 @@ import * as fc from 'fast-check';
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.ts';
 import { formatValue } from '../../../cli/commands/inspect-format.ts';
 import { lastApplied } from '../../client/apply/apply-fixture.ts';
+import { expectFewWithoutVerdict } from '../../support/no-verdict.ts';
+import { seed } from '../../support/seeds.ts';
 
 const optional = (fields) => fc.record(fields, { requiredKeys: [], noNullPrototype: true });
 const required = (fields) => fc.record(fields, { noNullPrototype: true });
@@ -189,7 +191,8 @@ function applyDiff(object, diff) {
 
 const errorsOf = ({ stderr }) => stderr.replaceAll(/^Warning: .*\n/gm, '');
 
-async function checkApply({ run, write, client }, manifest, flags) {
+/** Returns 'no verdict' if the apply met a bug of the server, and otherwise 'equal'. */
+async function checkApply({ run, write, client, isServerBug }, manifest, flags) {
   const file = await write('previewed.yaml', manifest);
   const command = (...words) => run(...words, '-f', file, ...flags.split(' ').filter(Boolean));
   const read = () =>
@@ -206,6 +209,15 @@ async function checkApply({ run, write, client }, manifest, flags) {
 
   const real = await command('apply');
   const after = await read();
+  // A request that the preview sends as it is gets the same error, and is compared as usual.
+  if (isServerBug?.(real.stderr, manifest) && !isServerBug(dryRun.stderr, manifest)) {
+    expect([dryRun, printed].map(({ code }) => code)).toEqual([0, 0]);
+    expect([diff, dryRun, printed].map(errorsOf)).toEqual(['', '', '']);
+    expect(errorsOf(real)).toMatch(
+      real.code === 0 ? /^$/ : /^.*error from server \(Invalid\).*\n$/i,
+    );
+    return 'no verdict';
+  }
   expect({ ...dryRun, stdout: dryRun.stdout.replace(' (server dry run)', '') }).toEqual(real);
   expect(errorsOf(diff)).toBe(errorsOf(real));
   if (real.code !== 0) {
@@ -213,7 +225,7 @@ async function checkApply({ run, write, client }, manifest, flags) {
     expect(after && asInDiff(withoutIdentity(after))).toEqual(
       before && asInDiff(withoutIdentity(before)),
     );
-    return;
+    return 'equal';
   }
   expect(withoutIdentity(JSON.parse(printed.stdout))).toEqual(withoutIdentity(after));
   expect(diff.code).toBe(diff.stdout === '' ? 0 : 1);
@@ -221,26 +233,58 @@ async function checkApply({ run, write, client }, manifest, flags) {
   // A diff is empty if the last-applied annotation alone raises the generation.
   if (diff.stdout === '') foretold.metadata.generation = after.metadata.generation;
   expect(withoutIdentity(foretold)).toEqual(withoutIdentity(asInDiff(after)));
+  return 'equal';
 }
 
 let objectCount = 0;
 
-/** `cli` has the methods of `useCli()`. PREVIEW_HISTORIES overrides the number of histories. */
-export function checkPreviews(cli, type, histories) {
+/**
+ * Returns the result of each apply. `cli` has the methods of `useCli()`. For a server other than
+ * frontdesk, it also has `isServerBug(stderr, manifest)`.
+ */
+export async function checkHistory(cli, steps) {
+  const name = `previewed-${++objectCount}`;
+  const results = [];
+  for (const { flags, patchedBy, manifest } of steps) {
+    const named = { ...manifest, metadata: { ...manifest.metadata, name, namespace: 'default' } };
+    if (patchedBy === undefined) results.push(await checkApply(cli, named, flags));
+    else
+      await cli
+        .client()
+        .patch(named, named, { type: 'merge', fieldManager: patchedBy })
+        .catch((error) => {
+          if (![404, 422].includes(error.code)) throw error;
+        });
+  }
+  return results;
+}
+
+/** PREVIEW_HISTORIES overrides the number of histories. */
+export async function checkPreviews(cli, type, histories) {
+  const results = [];
   const property = fc.property(historiesOf(type), async (steps) => {
-    const name = `previewed-${++objectCount}`;
-    for (const { flags, patchedBy, manifest } of steps) {
-      const named = { ...manifest, metadata: { ...manifest.metadata, name, namespace: 'default' } };
-      if (patchedBy === undefined) await checkApply(cli, named, flags);
-      else
-        await cli
-          .client()
-          .patch(named, named, { type: 'merge', fieldManager: patchedBy })
-          .catch((error) => {
-            if (![404, 422].includes(error.code)) throw error;
-          });
-    }
+    results.push(...(await checkHistory(cli, steps)));
   });
   const numRuns = Number(process.env.PREVIEW_HISTORIES ?? histories);
-  return fc.assert(property, { numRuns, endOnFailure: true });
+  await fc.assert(property, { seed, numRuns, endOnFailure: true });
+  expectFewWithoutVerdict(
+    results.filter((result) => result === 'no verdict'),
+    results.length,
+  );
 }
+
+const widget = (spec) => ({ apiVersion: 'example.com/v1', kind: 'Widget', metadata: {}, spec });
+
+/** Another manager owns the list itself, and the last apply changes the mode and drops the items. */
+export const emptiedListHistories = [
+  ['to client-side', '--server-side', ''],
+  ['to server-side', '', '--server-side'],
+].map(([title, firstFlags, lastFlags]) => ({
+  title,
+  steps: [
+    { flags: '--field-manager=deployer', manifest: widget({ size: 1 }) },
+    { patchedBy: 'oncall', manifest: widget({ tags: [] }) },
+    { flags: firstFlags, manifest: widget({ size: 1, tags: ['a'] }) },
+    { flags: lastFlags, manifest: widget({ size: 1 }) },
+  ],
+}));

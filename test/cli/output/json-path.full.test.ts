@@ -7,26 +7,40 @@ import { parseTemplate } from '../../../cli/output/json-path-template.ts';
 import { Kubectl } from '../../support/programs/kubectl.ts';
 import { createGenerator, dependsOnMapOrder, spec } from './json-path-cases.ts';
 import { seed } from '../../support/seeds.ts';
+import { expectFewWithoutVerdict } from '../../support/no-verdict.ts';
 
 const count = Number(process.env['JSONPATH_CASES'] ?? 100);
 const object = { apiVersion: 'example.com/v1', kind: 'Shop', metadata: { name: 'a' }, spec };
 
-function runKubectl(path: string, template: string): string | undefined {
+const panic = Symbol('panic');
+
+/** Undefined stands for a template that is rejected. */
+type Output = string | undefined | typeof panic;
+
+/** Each of these once failed the test. kubectl panics on the second. */
+const fixedTemplates = [
+  '{range .spec.mixed[*]}{@}{end}',
+  '{range .spec.none}{range @}{@}{end}{end}',
+];
+
+function runKubectl(path: string, template: string): Output {
   const args = ['patch', '--local', '-f-', '--type=merge', '-p{}', `-ojsonpath=${template}`];
   // Without garbage collection, kubectl starts sooner.
   const env = { KUBECONFIG: '/dev/null', GOGC: 'off', GOMAXPROCS: '1' };
   const options = { input: JSON.stringify(object), env };
-  const { status, stdout } = spawnSync(path, args, options);
-  return status === 0 ? stdout.toString() : undefined;
+  const { status, stdout, stderr } = spawnSync(path, args, options);
+  if (status === 0) return stdout.toString();
+  return /^panic: /m.test(stderr.toString()) ? panic : undefined;
 }
 
 const separator = '\u0001';
 
 /** Runs many templates in one process. If one of them fails, each half runs alone. */
-function runTogether(path: string, templates: string[]): (string | undefined)[] {
-  const outputs = runKubectl(path, templates.join(separator))?.split(separator);
-  if (outputs?.length === templates.length) return outputs;
-  if (templates.length === 1) return [undefined];
+function runTogether(path: string, templates: string[]): Output[] {
+  const output = runKubectl(path, templates.join(separator));
+  if (templates.length === 1) return [output];
+  const outputs = typeof output === 'string' ? output.split(separator) : [];
+  if (outputs.length === templates.length) return outputs;
   const half = Math.ceil(templates.length / 2);
   return [templates.slice(0, half), templates.slice(half)].flatMap((it) => runTogether(path, it));
 }
@@ -35,6 +49,7 @@ function runTogether(path: string, templates: string[]): (string | undefined)[] 
 const isSelfContained = (template: string): boolean =>
   template.split('range').length === template.split('{end}').length;
 
+/** Any error but a rejection fails the test, also where kubectl gives no verdict. */
 function runOurs(template: string): string | undefined {
   try {
     return parseTemplate(template)(object);
@@ -52,6 +67,10 @@ const isKnownDifference = (template: string): boolean =>
   !isSelfContained(template) ||
   /\{(?:range )?[ @$]*(?!range|end)[a-z]|'[^']*[.*\\ ][^']*' *[\],]/.test(template);
 
+/** kubectl evaluates the body of an empty range once, and can fail in it. */
+const hasNoVerdict = ({ template, ours, theirs }): boolean =>
+  theirs === panic || (template.includes('range') && ours === '' && theirs === undefined);
+
 const sortCharacters = (text: string | undefined) => text?.split('').sort().join('');
 
 it(
@@ -61,6 +80,7 @@ it(
     const generator = createGenerator(seed);
     const templates = new Set<string>();
     while (templates.size < count) templates.add(generator.template());
+    for (const template of fixedTemplates) templates.add(template);
     const valid = [...templates].filter((it) => runOurs(it) !== undefined && isSelfContained(it));
     const outputs = new Map();
     for (let start = 0; start < valid.length; start += 100) {
@@ -73,13 +93,9 @@ it(
       ours: runOurs(template),
       theirs: outputs.get(template) ?? runKubectl(path, template),
     }));
-    const compared = results
-      .filter(({ template }) => !isKnownDifference(template))
-      // kubectl evaluates the body of an empty range once, and can fail in it.
-      .filter(
-        ({ template, ours, theirs }) =>
-          !(template.includes('range') && ours === '' && theirs === undefined),
-      );
+    const comparable = results.filter(({ template }) => !isKnownDifference(template));
+    expectFewWithoutVerdict(comparable.filter(hasNoVerdict), results.length);
+    const compared = comparable.filter((result) => !hasNoVerdict(result));
     const differences = compared.filter(({ template, ours, theirs }) =>
       dependsOnMapOrder(template)
         ? sortCharacters(ours) !== sortCharacters(theirs)

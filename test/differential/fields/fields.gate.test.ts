@@ -3,6 +3,7 @@ import { compareServers } from './compare.ts';
 import { realBinary } from './servers.ts';
 import { itNeeding } from '../../support/needing.ts';
 import { seed } from '../../support/seeds.ts';
+import { expectFewWithoutVerdict } from '../../support/no-verdict.ts';
 
 const count = Number(process.env.FIELD_CASES ?? 3000);
 
@@ -11,6 +12,7 @@ itNeeding('kube-apiserver in KUBE_BIN_DIR', existsSync(realBinary))(
   async () => {
     const report = await compareServers({ seed, count });
     expect(report.unused).toEqual([]);
+    expectFewWithoutVerdict(report.withoutVerdict, report.caseCount);
     const exact = ['verdict', 'result', 'warnings'];
     expect(report.unlisted.filter(({ aspect }) => exact.includes(aspect))).toEqual([]);
     expect(report.agreement('Pod, Service, ConfigMap', 'causes')).toBeGreaterThanOrEqual(0.999);

@@ -1,10 +1,13 @@
 // Counts how often the two servers agree, for each part of the cases and each aspect.
+import assert from 'node:assert/strict';
 import { describeCase, isCoreKind } from './cases.ts';
 import { explainDifference } from './known-difference-matching.ts';
 import { aspects, comparableAspects, findDifferences } from './responses.ts';
 
 export const groupOf = ({ part, base }) =>
   part !== 'one field' ? part : isCoreKind(base.kind) ? 'Pod, Service, ConfigMap' : 'other kinds';
+
+const hasPanicked = ({ code, text }) => code[0] === '500' && /\bpanic\b/.test(text.join());
 
 /** Rounds down, so that 100% means no difference at all. */
 const percent = (share) => `${Math.floor(share * 10_000) / 100}%`;
@@ -14,10 +17,20 @@ export class Report {
   differences = [];
   /** The reasons of the known differences that do not explain their own example. */
   unused = [];
+  /** The cases in which kube-apiserver panicked, or a listed bug changed its verdict or result. */
+  withoutVerdict = [];
+  caseCount = 0;
   /** For each group, the number of cases in which each aspect was compared. */
   #counts = new Map();
 
   add(testCase, real, ours) {
+    this.caseCount++;
+    if (hasPanicked(real)) {
+      const name = describeCase(testCase);
+      assert(Number(ours.code[0]) < 500, `frontdesk also fails on ${name}: ${ours.text.join()}`);
+      this.withoutVerdict.push(`${name}: panic`);
+      return;
+    }
     const group = groupOf(testCase);
     const counts = this.#counts.get(group) ?? {};
     this.#counts.set(group, counts);
@@ -27,6 +40,8 @@ export class Report {
       const reason = explainDifference(testCase, real, ours, difference)[0]?.reason;
       const errors = difference.aspect === 'verdict' ? [...real.text, ...ours.text] : undefined;
       this.differences.push({ group, name, ...difference, errors, reason });
+      if (reason !== undefined && ['verdict', 'result'].includes(difference.aspect))
+        this.withoutVerdict.push(`${name}: ${reason}`);
     }
   }
 
@@ -60,6 +75,8 @@ export class Report {
         return `  ${aspect.padEnd(9)}${percent(this.agreement(group, aspect))} (${withListed})`;
       }),
     ]);
-    return lines.join('\n');
+    return [...lines, `no verdict: ${this.withoutVerdict.length} of ${this.caseCount} cases`].join(
+      '\n',
+    );
   }
 }
