@@ -9,6 +9,4 @@ export async function collectGarbage(): Promise<void> {
   // A WeakRef keeps its target alive until the end of the job that last accessed it.
   await new Promise(setImmediate);
   collect();
-  // V8 frees dead ArrayBuffers on another thread, and the next collection first waits for that.
-  collect();
 }

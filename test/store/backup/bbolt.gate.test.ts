@@ -85,27 +85,34 @@ describe('a bbolt file', () => {
   });
 
   it('is written in bounded memory', async () => {
-    // Entries are generated lazily. If the writer retained them, they would take 100 MB.
+    const values: WeakRef<ArrayBuffer>[] = [];
+    const chunks: WeakRef<ArrayBuffer>[] = [];
     const entries = function* (): Iterable<BucketEntry> {
-      for (let i = 0; i < 20_000; i++)
-        yield entry(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(5_000));
+      for (let i = 0; i < 2_000; i++) {
+        const value = new Uint8Array(5_000);
+        values.push(new WeakRef(value.buffer));
+        yield { key: Buffer.from(`key-${String(i).padStart(8, '0')}`), value };
+      }
     };
+    const countRetained = (references) => references.filter((it) => it.deref()).length;
     const buckets = [{ name: 'key', entries }];
     const plan = await planFile(buckets);
+    const plannedCount = values.length;
     let bytes = 0;
-    const measureRetained = async () => {
-      await collectGarbage();
-      const { heapUsed, arrayBuffers } = process.memoryUsage();
-      return heapUsed + arrayBuffers;
-    };
-    const before = await measureRetained();
     let nearEnd;
     for await (const chunk of encodeFile(buckets, plan)) {
       bytes += chunk.length;
-      if (bytes > 0.9 * plan.sizeBytes) nearEnd ??= await measureRetained();
+      chunks.push(new WeakRef(chunk.buffer));
+      // The writer could also retain copies, but only of entries that it has read ahead.
+      const readShare = (values.length - plannedCount) / plannedCount;
+      expect(readShare - bytes / plan.sizeBytes).toBeLessThan(0.1);
+      if (nearEnd || bytes < 0.8 * plan.sizeBytes) continue;
+      await collectGarbage();
+      nearEnd = { values: countRetained(values), chunks: countRetained(chunks) };
     }
     expect(bytes).toBe(plan.sizeBytes);
-    expect(nearEnd - before).toBeLessThan(30e6);
+    expect(nearEnd.values).toBeLessThan(10);
+    expect(nearEnd.chunks).toBeLessThan(3);
   });
 
   it('is streamed in chunks of at most two large entries', async () => {

@@ -1,7 +1,7 @@
 // Tests the cache of field sets for new objects, which is keyed by object shape. Results must not
 // depend on earlier objects.
+import { execFileSync } from 'node:child_process';
 import * as fc from 'fast-check';
-import { parseJson } from '../../../../apiserver/apimachinery/json/json.ts';
 import type {
   Json,
   JsonObject,
@@ -11,7 +11,6 @@ import type { Type } from '../../../../apiserver/apimachinery/compiled-type.ts';
 import { getCreatedFields } from '../../../../apiserver/patch/managed-fields/field-set-cache.ts';
 import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.ts';
 import { stripUnownedFields } from '../../../../apiserver/patch/managed-fields/ownership.ts';
-import { collectGarbage } from '../../../support/garbage.ts';
 import { customType, podType } from '../kubernetes-types.ts';
 import { range, mapOf } from '../sizes.ts';
 import { topologies } from './topologies.ts';
@@ -76,27 +75,40 @@ it('objects that differ only in an item of a set have their own cached field set
   }
 });
 
-it('does not retain large strings from a request', async () => {
-  const fieldsOf = (metadata: JsonObject, spec: JsonObject): unknown =>
+it('does not cache the field set of an object with a large key', () => {
+  const labelled = (key: string): unknown =>
     getCreatedFields(
       { live: undefined, type: podType, manager: '', now: '' },
-      { apiVersion: 'v1', kind: 'Pod', metadata, spec },
+      { apiVersion: 'v1', kind: 'Pod', metadata: { labels: { [key]: 'x' } }, spec: {} },
     );
-  const labelled = (key: string): unknown => fieldsOf({ labels: { [key]: 'x' } }, {});
   expect(labelled('app')).toBe(labelled('app'));
   const long = 'x'.repeat(100_000);
   expect(labelled(long)).not.toBe(labelled(long));
+});
 
-  // A parsed name is a slice of the request body, so caching it must not retain the body.
-  await collectGarbage();
-  const before = process.memoryUsage().heapUsed;
-  for (let at = 0; at < 8; at++) {
-    const body = `{${' '.repeat(4_000_000)}"containers":[{"name":"a-container-with-a-long-name-${at}"}]}`;
-    // Safe because the body is a JSON object.
-    fieldsOf({}, parseJson(body, { onDuplicate: () => undefined }) as JsonObject);
-  }
-  await collectGarbage();
-  expect(process.memoryUsage().heapUsed - before).toBeLessThan(8_000_000);
+// A WeakRef cannot refer to a string, so a process that does nothing else measures its heap.
+it('does not retain the request body of which a cached name is a slice', () => {
+  const urlOf = (path: string) => import.meta.resolve(`../../../../${path}.ts`);
+  const program = `
+    import { parseJson } from '${urlOf('apiserver/apimachinery/json/json')}';
+    import { getCreatedFields } from '${urlOf('apiserver/patch/managed-fields/field-set-cache')}';
+    import { podType } from '${urlOf('test/apiserver/patch/kubernetes-types')}';
+    const bodyBytes = 4_000_000;
+    function create(name) {
+      const body = ' '.repeat(bodyBytes) + JSON.stringify({ containers: [{ name }] });
+      const spec = parseJson(body, { onDuplicate: () => undefined });
+      getCreatedFields({ type: podType }, { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec });
+    }
+    const measureHeap = () => (gc(), process.memoryUsage().heapUsed);
+    create('a');
+    const before = measureHeap();
+    for (let at = 0; at < 8; at++) create('a-container-with-a-long-name-' + at);
+    console.log(Math.round((measureHeap() - before) / bodyBytes));`;
+  const flags = ['--expose-gc', '--input-type=module', '--eval', program];
+  const retainedBodies = Number.parseInt(
+    execFileSync(process.execPath, flags, { encoding: 'utf8' }),
+  );
+  expect(retainedBodies).toBeLessThan(2);
 });
 
 it('getCreatedFields reuses the last eight small results that have the same filters', () => {
