@@ -5,8 +5,15 @@ import { knownDifferences } from './known-differences.ts';
 import { Report } from './report.ts';
 import { findDifferences } from './responses.ts';
 import { createRunner, withOurServer, withRealServer } from './servers.ts';
+import { removeField } from './values.ts';
 
 const concurrency = 8;
+
+/** Each of these once failed the comparison, so every seed has them. */
+const fixedCases = ['update', 'json'].map((verb) => [
+  `NetworkPolicy ${verb}`,
+  { 'spec.podSelector.matchLabels.app': removeField },
+]);
 
 async function explainsItsExample(entry, bases, runOnBoth) {
   const testCase = namedCase(bases, ...entry.example);
@@ -28,7 +35,8 @@ export async function compareServers({ seed, count, only = '' }) {
       // The examples need all the bases.
       for (const entry of only === '' ? knownDifferences : [])
         if (!(await explainsItsExample(entry, bases, runOnBoth))) report.unused.push(entry.reason);
-      const queue = drawCases(bases, seed, count).values();
+      const fixed = only === '' ? fixedCases.map((named) => namedCase(bases, ...named)) : [];
+      const queue = [...fixed, ...drawCases(bases, seed, count)].values();
       const work = async () => {
         for (const testCase of queue) report.add(testCase, ...(await runOnBoth(testCase)));
       };
