@@ -19,6 +19,7 @@ import type { BackendStorage } from '../../../store/consensus/backend-storage.ts
 import type { Transport } from '../../../store/consensus/transport.ts';
 import { nodeDisk, type WalDisk } from '../../../store/consensus/wal/disk.ts';
 import { scheduler } from '../../../runtime/scheduler/scheduler.ts';
+import { Random } from '../../store-simulation/random.ts';
 
 export interface TestMember {
   readonly id: bigint;
@@ -45,6 +46,7 @@ export class TestCluster {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-cluster-'));
   readonly #options: TestClusterOptions;
   readonly #voters: readonly bigint[];
+  readonly #random = new Random(1);
 
   constructor(voters: readonly bigint[], options: TestClusterOptions = {}) {
     this.#voters = voters;
@@ -68,7 +70,7 @@ export class TestCluster {
       backendStorage: this.#options.createStorage?.(snap, id) ?? lmdbBackendStorage(snap),
       transport: this.#withActualUrls(cuttable(peers, network)),
       clock: this.#options.clock ?? systemClock,
-      random: Math.random, // oxlint-disable-line frontdesk/deterministic -- the composition of a test
+      random: this.#random.fork().next,
       scheduler,
       fatal: (error) => fatal.push(error),
     };

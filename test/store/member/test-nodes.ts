@@ -10,6 +10,7 @@ import { Peers } from '../../../store/consensus/peers/peers.ts';
 import { freePorts } from '../../support/network/free-ports.ts';
 import { IdleClock } from '../../support/clocks/idle-clock.ts';
 import { until } from '../../support/until.ts';
+import { Random } from '../../store-simulation/random.ts';
 
 export class TestNodes {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-nodes-'));
@@ -21,6 +22,8 @@ export class TestNodes {
   readonly failures: unknown[] = [];
   /** The cluster events of all members, as `NAME: MESSAGE`. */
   readonly log: string[] = [];
+  /** Gives each member the same election timeouts in every run. */
+  readonly #random = new Random(1);
 
   /** Assigns a peer URL with a free port to each name. */
   async allocateUrls(...names: readonly string[]): Promise<void> {
@@ -58,6 +61,7 @@ export class TestNodes {
       heartbeatMs: 500,
       electionMs: 5000,
       clock: this.clock,
+      random: this.#random.fork().next,
       onFatal: (error) => {
         this.failures.push(error);
       },
