@@ -4,7 +4,7 @@ import { onTestFinished } from '../support/cleanup.ts';
 import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
 import { EtcdProcess } from '../support/programs/etcd-process.ts';
 import { ServerProcess } from '../support/servers/server-process.ts';
-import { until } from '../support/until.ts';
+import { until, untilEqual } from '../support/until.ts';
 
 const slicesPath =
   '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name=kubernetes';
@@ -52,7 +52,7 @@ async function expectOnlyLiveServers(servers, leader) {
   await second.stop();
   // A lease would take eight seconds to expire.
   await untilListed([first, leader], 4_000);
-  expect(await listedPorts(leader)).toEqual(portsOf([first, leader]));
+  await untilEqual(() => listedPorts(leader), portsOf([first, leader]));
 }
 
 it('three members are listed, apart from a frozen or stopped one', async () => {

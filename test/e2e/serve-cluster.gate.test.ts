@@ -10,6 +10,7 @@ import { describeWithEtcd } from '../support/programs/describe-with-etcd.ts';
 import { etcdctl } from '../support/programs/etcd-process.ts';
 import { freePorts } from '../support/network/free-ports.ts';
 import { ServerProcess } from '../support/servers/server-process.ts';
+import { untilEqual } from '../support/until.ts';
 
 const names = ['m1', 'm2', 'm3'] as const;
 type Name = (typeof names)[number];
@@ -196,8 +197,14 @@ describeWithEtcd('three API servers with one store', () => {
   });
 
   it('fail over the leader and the controllers, and let the old leader rejoin', async () => {
-    const leader = await leaderAmong(names);
-    expect(await Promise.all(names.map(isLeader))).toEqual(names.map((name) => name === leader));
+    // An election can fall between the three requests.
+    let leaders;
+    await untilEqual(async () => {
+      const isLeading = await Promise.all(names.map(isLeader));
+      leaders = names.filter((_, index) => isLeading[index]);
+      return leaders.length;
+    }, 1);
+    const [leader] = leaders;
     const others = names.filter((name) => name !== leader);
     const [one, other] = others as [Name, Name];
     expect((await at(one).post('/api/v1/namespaces', { metadata: { name: 'work' } })).code).toBe(
@@ -258,8 +265,9 @@ describeWithEtcd('three API servers with one store', () => {
       expect([code, json['kind'], headers['retry-after']]).toEqual([503, 'Status', undefined]);
       expect(json['message']).toContain(`the store has no leader: cannot reach ${leader} (http:`);
     }
+    // The log comes through another pipe than the responses.
+    await untilEqual(() => log.includes(` cluster: no majority, cannot reach ${leader} `), true);
     expect(log).toMatch(/ cluster: leader \w+ of term \d+ is lost\n/);
-    expect(log).toMatch(new RegExp(` cluster: no majority, cannot reach ${leader} `));
     expect(log).not.toContain('stack');
   });
 });

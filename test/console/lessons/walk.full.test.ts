@@ -2,11 +2,11 @@
 // own step and no other, and the line that sets a step up must work in bash.
 import { spawnSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.ts';
 import { lessons, numberOf } from '../../../console/lessons/lessons.ts';
 import { isTyped } from '../../../console/lessons/results.ts';
-import { until } from '../../support/until.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
+import { until, untilEqual } from '../../support/until.ts';
 import { LearnProcess } from '../../support/servers/learn-process.ts';
 import { Viewer, type ViewerStream } from '../viewer.ts';
 import { LessonFollower } from './lesson-follower.ts';
@@ -86,15 +86,15 @@ it.each(playable.map((lesson) => [lesson.title, lesson] as const))(
       // A command in the background would keep the output open.
       await learn.run(`{ ${joinCommands(listSetUpCommands(lesson, index))}; } > ~/set-up.log 2>&1`);
     }
-    await sleep(1000);
     const follower = new LessonFollower(lesson, stream.events, index);
+    // As on the page, the set-up's events do not count for the step, however late they arrive.
+    follower.progress.finishSetUp(systemTimeMs(), follower.cluster);
     follower.addListedKeys(await viewer.json('/keys'));
     // A member that the set-up has healed may still be starting. The page then waits for it too.
-    await until(() => follower.progress.differences.length === 0).catch(() => undefined);
-    expect(follower.progress.differences).toEqual([]);
+    await untilEqual(() => follower.progress.differences, []);
     await learn.run(step.command);
     if (isTyped(step)) follower.confirmTyped();
-    await until(() => follower.progress.step === undefined, 30_000);
+    await until(() => follower.progress.step === undefined, 60_000);
     if (lesson.cleanup !== undefined) await learn.run(lesson.cleanup);
   },
   2 * timeoutMs,

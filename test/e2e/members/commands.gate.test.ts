@@ -8,7 +8,7 @@ import { onTestFinished } from '../../support/cleanup.ts';
 import { freePorts } from '../../support/network/free-ports.ts';
 import { program } from '../../support/program.ts';
 import { runCommand, ServerProcess } from '../../support/servers/server-process.ts';
-import { until } from '../../support/until.ts';
+import { until, untilEqual } from '../../support/until.ts';
 import { JoinedCluster } from './joined-cluster.ts';
 
 const failure = (text) => ({ code: 1, stdout: '', stderr: expect.stringContaining(text) });
@@ -28,7 +28,12 @@ describe('a cluster of three', () => {
   afterAll(() => cluster.close());
 
   it('member list shows each member, and how many may fail', async () => {
-    const { stdout } = await b.run('member', 'list');
+    // A member that answers the status request late is shown as unreachable.
+    let stdout;
+    await until(async () => {
+      ({ stdout } = await b.run('member', 'list'));
+      return stdout.includes('1 more member may fail');
+    });
     const rowOf = ({ name, peerUrl }) =>
       expect.stringMatching(
         `^${name} +(leader|follower) +healthy +${peerUrl} +[\\d.]+ +\\d+ +[\\d.]+ [kM]B +<none>$`,
@@ -157,7 +162,10 @@ it('a second member that fails to start leaves the quorum as it was, and joins l
     await a.etcd('kv/put', { key: btoa(flag) });
   }
   await b.start();
-  expect((await a.listMembers()).members[1]).toMatchObject({ role: 'follower', state: 'healthy' });
+  // Either member may lead by now.
+  const describeMembers = async () =>
+    (await a.listMembers()).members.map(({ role, state }) => `${role} ${state}`).sort();
+  await untilEqual(describeMembers, ['follower healthy', 'leader healthy']);
 });
 
 it('--join warns if the data directory is a cluster of its own', async () => {

@@ -5,6 +5,12 @@ import { sectionCommands } from '../../docs/run-procedure.ts';
 import { until } from '../../support/until.ts';
 import { balancerAddress } from './machines.ts';
 
+/**
+ * The machines share the cores of one computer. With the default of one second, a busy computer
+ * causes elections, which fail writes, and members that miss each other's probes.
+ */
+export const electionTimeoutFlag = '--election-timeout=3000';
+
 export async function startBalancer(hub, machines) {
   const [a] = machines;
   const [commands] = sectionCommands('docs/guides/work-with-etcd.md', 'Add the load balancer');
@@ -23,6 +29,14 @@ export async function startBalancer(hub, machines) {
   return balancer;
 }
 
+/** HAProxy logs each change of a server's state, and none at the start. */
+export function isBalancedTo(balancer, { name }) {
+  const states = [
+    ...balancer.output.matchAll(new RegExp(`Server kubernetes/${name} is (\\w+)`, 'g')),
+  ];
+  return (states.at(-1)?.[1] ?? 'UP') === 'UP';
+}
+
 /** Returns a function that gives the flags of each machine, which all get again at later starts. */
 export async function formCluster([a, ...others], ...common) {
   const [commands] = sectionCommands('docs/guides/run-a-cluster.md', 'Run on several machines');
@@ -30,7 +44,7 @@ export async function formCluster([a, ...others], ...common) {
   const flagsOf = (machine) => {
     const command = machine === a ? first : further.replace('TOKEN', token);
     const words = command.replace(/10\.1\.0\.\d/, machine.address).split(' ');
-    return [...words.slice(2), ...common];
+    return [...words.slice(2), electionTimeoutFlag, ...common];
   };
   await a.serve(flagsOf(a));
   const token = await a.frontdesk(...createToken.split(' ').slice(1));

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from '../../support/cleanup.ts';
 import { JoinedCluster } from './joined-cluster.ts';
+import { until } from '../../support/until.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const refusal = 'another member expects a member of its cluster at this peer URL';
@@ -26,7 +27,7 @@ it('an empty first member stops for its peers, whenever they call, and can then 
   expect(await a.exits()).toBe(1);
   expect(a.output).toContain(refusal);
   expect(a.output).toContain(`only in that directory: "frontdesk open ${a.dataDir}"`);
-  expect(b.output).toContain('has probably lost its data');
+  await until(() => b.output.includes('has probably lost its data'));
   // Only a clean stop removes the lock, and leaves every acknowledged write in the database.
   expect(fs.readdirSync(a.dataDir).filter((name) => name.startsWith('lock-'))).toEqual([]);
 

@@ -13,8 +13,13 @@ import { createClusterCa, issueNonMembers } from '../../support/certificates/clu
 import { onTestFinished } from '../../support/cleanup.ts';
 import { itNeeding } from '../../support/needing.ts';
 import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.ts';
-import { until } from '../../support/until.ts';
-import { formCluster, startBalancer } from './machine-cluster.ts';
+import { until, untilEqual } from '../../support/until.ts';
+import {
+  electionTimeoutFlag,
+  formCluster,
+  isBalancedTo,
+  startBalancer,
+} from './machine-cluster.ts';
 import { balancerAddress, capture, createMachines, describeWithMachines } from './machines.ts';
 
 const timeoutMs = 600_000;
@@ -35,7 +40,6 @@ function startWriter(hub, [a]) {
   const script = fileURLToPath(new URL('secret-writer.ts', import.meta.url));
   const job = hub.spawn(process.execPath, script, balancerUrl, a.pathOf('pki'), password);
   return {
-    /** This also gives HAProxy the time to notice a member that has returned. */
     writesMore() {
       const { length } = job.output;
       return until(() => job.output.length > length + 60, 60_000);
@@ -83,18 +87,20 @@ async function formOldCluster(commit, hub, machines, peerFlagsOf) {
     `--bind-address=${machine.address}`,
     `--listen-peer-urls=${scheme}://${machine.address}:2380`,
     '--shutdown-delay-duration=5s',
+    electionTimeoutFlag,
     ...(peerFlagsOf?.(machine) ?? []),
     ...(machine === a ? [] : [`--join=${a.pathOf('kubeconfig')}`]),
   ];
   for (const machine of machines)
     await machine.serve(flagsOf(machine, peerFlagsOf ? 'https' : 'http'), main);
-  await startBalancer(hub, machines);
+  const balancer = await startBalancer(hub, machines);
   const writer = startWriter(hub, machines);
   await writer.writesMore();
   const restart = async (machine, flags) => {
     await writer.writesMore();
     await machine.server.stop();
     await machine.serve(flags);
+    await until(() => isBalancedTo(balancer, machine), 60_000);
   };
   return { flagsOf, writer, restart };
 }
@@ -121,11 +127,10 @@ describeWithMachines('a cluster on three machines', () => {
       expect(packets.includes('member.frontdesk.invalid')).toBe(true);
       for (const text of [password, btoa(password), '/registry/', 'PRIVATE KEY', 'fdjoin1'])
         expect([text, packets.includes(text)]).toEqual([text, false]);
-      expect((await listMembers(c)).map(({ name, state }) => `${name} ${state}`)).toEqual([
-        'a healthy',
-        'b healthy',
-        'c healthy',
-      ]);
+      await untilEqual(
+        async () => (await listMembers(c)).map(({ name, state }) => `${name} ${state}`),
+        ['a healthy', 'b healthy', 'c healthy'],
+      );
       fs.writeFileSync(
         join(hub.directory, 'admin'),
         read(a.pathOf('kubeconfig')).replace(a.address, balancerAddress),
@@ -195,7 +200,8 @@ describeWithMachines('a cluster on three machines', () => {
       const urls = machines.map(({ address }) => `https://${address}:2380`);
       const hint = `--initial-cluster=a=${urls[0]},b=${urls[1]},c=${urls[2]}`;
       await Promise.all(machines.map((machine) => machine.serve([...flagsOf(machine), hint])));
-      expect(await listPeerUrls(b)).toEqual(urls);
+      // The next start has no hint, so each member must have applied the others' new URLs.
+      for (const machine of machines) await untilEqual(() => listPeerUrls(machine), urls);
       await killAll(machines);
       await Promise.all(machines.map((machine) => machine.serve(flagsOf(machine))));
       expect(await b.frontdesk('get', 'configmap', 'kept')).toContain('kept');
@@ -227,8 +233,8 @@ describeWithMachines('a cluster on three machines', () => {
         a.frontdesk('create', 'secret', 'generic', 'later', `--from-literal=key=${password}`);
       expect((await capture(hub, createSecret)).includes(btoa(password))).toBe(false);
       for (const { address } of machines) expect(await isAdmitted(hub, address, 2380)).toBe(false);
-      await until(async () => (await listPeerUrls(a)).every((url) => url.startsWith('https:')));
-      expect(await listPeerUrls(a)).toEqual(
+      await untilEqual(
+        () => listPeerUrls(a),
         machines.map(({ address }) => `https://${address}:2380`),
       );
     },

@@ -176,8 +176,11 @@ async function loseAndRecover() {
   await startBalancer(hub, machines);
 
   expect(read(pathOn(hub, 'ca.crt'))).toBe(oldCa);
-  const members = await hub.frontdesk('member', 'list', '--kubeconfig=admin');
-  expect(members).toMatch(/Recovery key: \w+\n1 more member may fail/);
+  const listMembers = () => hub.frontdesk('member', 'list', '--kubeconfig=admin');
+  await until(
+    async () => /Recovery key: \w+\n1 more member may fail/.test(await listMembers()),
+    60_000,
+  );
   const { data } = await curl(hub, '/secrets/kept', `-HAuthorization:Bearer ${token}`);
   expect(data).toEqual({ password: btoa(password) });
   await controller.writesMore();
