@@ -102,7 +102,7 @@ describe('learn', () => {
     expect(await hasSessionDir()).toBe(true);
     expect(await left.end('SIGHUP')).toEqual([0, null]);
     expect(await hasSessionDir()).toBe(false);
-  }, 60_000);
+  });
 
   it('persists the cluster in --data-dir', async () => {
     const args = ['--members=1', `--data-dir=${join(dir, 'kept')}`];

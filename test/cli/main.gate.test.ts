@@ -39,19 +39,19 @@ it('the process list has the command line without the token, and the usual short
   expect(ps('args', child.pid)).toBe(command.replace(token, '***'));
   expect(ps('comm', child.pid)).toBe(ps('comm', process.pid));
   expect(log).not.toContain('the process list shows the token');
-}, 90_000);
+});
 
 it('a member warns if its parent shows the token', async () => {
   const { log } = await startJoiner('timeout', '80', process.execPath);
   expect(log).toContain('the process list shows the token of --join');
-}, 90_000);
+});
 
 it('SIGUSR1 neither opens the debugger nor ends the process', async () => {
   const run = await startJoiner(process.execPath, '--inspect-port=0');
   run.child.kill('SIGUSR1');
   expect(await run.stop()).toEqual([0, null]);
   expect(run.log).not.toContain('Debugger');
-}, 90_000);
+});
 
 it.each([
   ['stays open after node --inspect', ['--inspect=127.0.0.1:0'], 'true'],

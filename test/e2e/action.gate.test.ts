@@ -73,23 +73,19 @@ describe('action.yml', () => {
     expect(existsSync('k8s/b')).toBe(false);
     expect(readFileSync('summary.md', 'utf8')).toMatch(/^### frontdesk try failed/);
     expect(status).toBe(1);
-  }, 60_000);
+  });
 
   it.each([
     ['port: 80', 0, 'No errors'],
     ['prot: 80', 1, '\n::error file=k8s/web.yaml,line=4,'],
-  ])(
-    'validates a repository with %s',
-    (port, exitCode, text) => {
-      enterRepository({
-        'k8s/web.yaml': `apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {ports: [{${port}}]}`,
-      });
-      const { status, stdout } = runAction({ command: 'validate', 'fail-on-warning': 'true' });
-      expect(stdout).toContain(text);
-      expect(status).toBe(exitCode);
-    },
-    60_000,
-  );
+  ])('validates a repository with %s', (port, exitCode, text) => {
+    enterRepository({
+      'k8s/web.yaml': `apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {ports: [{${port}}]}`,
+    });
+    const { status, stdout } = runAction({ command: 'validate', 'fail-on-warning': 'true' });
+    expect(stdout).toContain(text);
+    expect(status).toBe(exitCode);
+  });
 
   it.each([
     [{ command: 'validate', base: 'main' }, 'The input base applies only to the command try'],
@@ -118,7 +114,7 @@ describe('action.yml', () => {
       root: resolve(root),
       'build-key': expect.stringMatching(/^frontdesk-build-.*-[\da-f]{40}$/),
     });
-  }, 60_000);
+  });
 
   it('has a companion that keeps the pulled charts only on request, because forks read the cache', () => {
     const { inputs, runs } = load(readFileSync(`${root}/cache/action.yml`, 'utf8'));
@@ -136,7 +132,7 @@ describe('action.yml', () => {
       { ruleId: 'run-failed' },
     ]);
     expect(status).toBe(2);
-  }, 60_000);
+  });
 });
 
 /** Lays out a release as nodejs.org does, and returns the path of its archive. */
@@ -192,7 +188,7 @@ describe('on an old Node.js', () => {
     expect(validate({ ...env, NODEJS_ORG_MIRROR: pathToFileURL('absent').href })).toMatchObject(
       passed,
     );
-  }, 60_000);
+  });
 
   it('the action does not unpack an archive that has another checksum', () => {
     const env = enterOldRunner();

@@ -234,5 +234,5 @@ describe('an informer', () => {
         .map(({ metadata }) => metadata?.name)
         .sort(),
     ).toEqual(stored.map(([name]) => name));
-  }, 60_000);
+  });
 });

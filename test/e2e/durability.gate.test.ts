@@ -177,7 +177,7 @@ describe('a server killed during writes', () => {
       await resync(tracker);
     }
     await checkAddresses();
-  }, 60_000);
+  });
 });
 
 /** Rereads every key, so that the next round starts from the stored state. */

@@ -59,7 +59,7 @@ it('three members are listed, apart from a frozen or stopped one', async () => {
   const { servers, close } = await startSimulatedMembers();
   onTestFinished(close);
   await expectOnlyLiveServers(servers, await findLeader(servers));
-}, 90_000);
+});
 
 describeWithEtcd('three API servers on etcd', () => {
   it('are listed, apart from a frozen or stopped one', async () => {
@@ -74,5 +74,5 @@ describeWithEtcd('three API servers on etcd', () => {
       await untilListed(servers);
     }
     await expectOnlyLiveServers(servers, servers[0]);
-  }, 90_000);
+  });
 });

@@ -37,7 +37,7 @@ describe('the server', () => {
     stalled.resume();
     await disconnected;
     expect(stalled.complete).toBe(false);
-  }, 60_000);
+  });
 
   it('closes connections beyond the limit', async () => {
     const { api } = await start('--max-connections=5');

@@ -30,7 +30,7 @@ it('npm pack leaves out the files that running an example creates', () => {
   const created = ['node_modules/a/index.js', 'package-lock.json', 'report.html', '.venv/a.py'];
   const paths = ['operator.js', ...created].map((file) => `docs/examples/operator/${file}`);
   expect(selectPacked(paths)).toEqual(['docs/examples/operator/operator.js', 'package.json']);
-}, 60_000);
+});
 
 /** Returns the target of a link. npm lists no directories, so a file inside stands for one. */
 function targetOf(page: string, link: string): string {
@@ -46,4 +46,4 @@ it('the package has the target of each link, except in the pages about the sourc
   const packed = selectPacked([...new Set(links.map(({ target }) => target))]);
   expect(packed).toContain('docs/guides/troubleshoot.md');
   expect(links.filter(({ target }) => !packed.includes(target))).toEqual([]);
-}, 60_000);
+});

@@ -67,7 +67,7 @@ describeWithEtcd('API servers on a real etcd', () => {
       'ADDED after',
     ]);
     watch.close();
-  }, 60_000);
+  });
 
   it('allocate unique cluster IPs and node ports across servers', async () => {
     const etcd = await startEtcd();
@@ -99,7 +99,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     const lists = await Promise.all([one, two].map(({ api }) => api.get(services)));
     // The list includes the `kubernetes` Service.
     for (const { json } of lists) expect(json['items']).toHaveLength(61);
-  }, 60_000);
+  });
 
   it('share objects, watch events, CRDs and namespace deletion', async () => {
     const etcd = await startEtcd();
@@ -139,7 +139,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     await two.api.post(`${namespaces}/doomed/configmaps`, configMap('x'));
     await two.api.delete(`${namespaces}/doomed`);
     while ((await one.api.get(`${namespaces}/doomed`)).code !== 404);
-  }, 60_000);
+  });
 
   it('fail over the controllers when the server that runs them stops', async () => {
     const etcd = await startEtcd();
@@ -161,7 +161,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     await two.api.post(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata });
     await two.api.delete(`${namespaces}/doomed`);
     while ((await two.api.get(`${namespaces}/doomed`)).code !== 404);
-  }, 60_000);
+  });
 
   it('honor --etcd-prefix and --storage-layout, and serve objects written with etcdctl', async () => {
     const etcd = await startEtcd();
@@ -186,7 +186,7 @@ describeWithEtcd('API servers on a real etcd', () => {
     // for one.
     await etcdctl(['put', 'elsewhere', '1'], [etcd.endpoint]);
     expect((await prefixed.api.get(configmaps)).code).toBe(200);
-  }, 60_000);
+  });
 
   it('stop in time while etcd is unresponsive', async () => {
     const etcd = await startEtcd();

@@ -66,7 +66,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     const history = await collect(store, { ...all, startRevision: 2 }, last);
     expect(seen).toEqual(history.map(({ revision }) => revision));
     expect(seen).toEqual(Array.from({ length: last - 1 }, (_, i) => i + 2));
-  }, 60_000);
+  });
 
   it('fails requests while etcd is unreachable and recovers afterwards', async () => {
     const etcd = await start();
@@ -114,7 +114,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     expect(seen).toEqual(Array.from({ length: last - 1 }, (_, i) => i + 2));
     const now = (await store.range(range('load/'))).kvs.map((kv) => text(kv.key));
     expect(load.acknowledged.filter((key) => !now.includes(key))).toEqual([]);
-  }, 60_000);
+  });
 
   it.each(['is stopped', 'is cut off from the client', 'cannot be reached by its peers'])(
     'moves calls and watches to another member if the current one %s',
@@ -176,7 +176,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     await load(store);
     expect((await store.status()).hasLeader).toBe(true);
     expect(first!.child.exitCode).toBeNull();
-  }, 60_000);
+  });
 
   it('resumes hundreds of watches after their streams break', async () => {
     const etcd = await start();
@@ -202,7 +202,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     const expected = ['one was nothing', 'two was one'];
     expect(await Promise.all(received)).toEqual(names.map(() => expected));
     stop.abort();
-  }, 60_000);
+  });
 
   it('reassembles large revisions from fragmented watch responses', async () => {
     const etcd = await start();

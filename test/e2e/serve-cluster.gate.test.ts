@@ -52,7 +52,7 @@ beforeAll(async () => {
     members.set(name, { ...rest, client: undefined as never });
   }
   for (const name of names) await connectTo(name);
-}, 60_000);
+});
 
 afterAll(async () => {
   for (const { client, server } of members.values()) {

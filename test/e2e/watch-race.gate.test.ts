@@ -143,5 +143,5 @@ describe('list and watch during concurrent writes', () => {
     }
     expect(sorted(replay(whole.state, allEvents))).toEqual(sorted(final.state));
     for (const { stream } of [...views, final, finalOn]) stream.close();
-  }, 60_000);
+  });
 });

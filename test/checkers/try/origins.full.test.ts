@@ -77,7 +77,7 @@ describe('the source of a finding', () => {
     });
     const archive = 'chart/charts/packed-1.0.0.tgz';
     expect(sourcesOf(await install(archive))).toEqual({ c: { file: archive } });
-  }, 60_000);
+  });
 
   it('is the base file of a kustomization, whose objects get no annotation', async () => {
     enterRepository({
@@ -105,7 +105,7 @@ describe('the source of a finding', () => {
     });
     expect(stored).toContain('p-web');
     expect(stored).not.toContain('config.kubernetes.io');
-  }, 60_000);
+  });
 });
 
 describe('the source of an error', () => {
@@ -125,17 +125,13 @@ describe('the source of an error', () => {
     ['the line that Helm names', '#\n{{ required "no name" .Values.name }}', { line: 2 }],
     ['no line for invalid output', '{{/* a\n*/}}\na: b: c\n', {}],
     ['no line for a rejected object', configMap('Invalid_Name'), {}],
-  ])(
-    "is a chart's template, with %s",
-    async (_, template, line) => {
-      enterRepository({
-        'chart/Chart.yaml': chartFile('shop'),
-        'chart/templates/a.yaml': template,
-      });
-      const { errorSources, source } = await install('chart');
-      expect(errorSources).toEqual([{ file: 'chart/templates/a.yaml', ...line }]);
-      expect(source).toEqual({ file: 'chart/Chart.yaml' });
-    },
-    60_000,
-  );
+  ])("is a chart's template, with %s", async (_, template, line) => {
+    enterRepository({
+      'chart/Chart.yaml': chartFile('shop'),
+      'chart/templates/a.yaml': template,
+    });
+    const { errorSources, source } = await install('chart');
+    expect(errorSources).toEqual([{ file: 'chart/templates/a.yaml', ...line }]);
+    expect(source).toEqual({ file: 'chart/Chart.yaml' });
+  });
 });

@@ -161,5 +161,5 @@ describe('a removed member', () => {
     ]);
     expect(stderr).toContain('"message":"this member was removed from its cluster"');
     expect(code).toBe(0);
-  }, 60_000);
+  });
 });

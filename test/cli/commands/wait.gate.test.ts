@@ -121,7 +121,7 @@ it('a command that needs the controllers says how to start them', async () => {
   await run(`patch pod p --subresource=status -p ${JSON.stringify({ status })}`);
   await run('delete deploy a');
   await Promise.all(waits.map(({ result }) => result));
-}, 20_000);
+});
 
 it.each([
   ['wait deploy/web --for=jsonpath={.status.availableReplicas}=1', 'condition met'],

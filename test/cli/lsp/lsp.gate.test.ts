@@ -38,36 +38,32 @@ it('frontdesk lsp --untrusted serves standard input, builds nothing, and exits o
 it.each([
   ['is replaced', 'shop'],
   ['is elsewhere', '/'],
-])(
-  'frontdesk lsp checks a folder without git if its working directory %s',
-  async (_, cwd) => {
-    const files = {
-      ...overlay,
-      ...edit(chart, 'web/values.yaml', 'ClusterIP', 'Cluster'),
-      'base/web.yaml': misspelled,
-      'crd.yaml': crd('integer'),
-      'widget.yaml': widget,
-    };
-    useFiles(Object.fromEntries(Object.entries(files).map(([name, it]) => [`origin/${name}`, it])));
-    rmSync('.git', { recursive: true });
-    mkdirSync('shop');
-    const child = spawn(process.execPath, [program, 'lsp'], { cwd });
-    onTestFinished(() => child.kill());
-    const editor = new Editor(child.stdout, child.stdin);
-    await editor.initialize(['shop']);
-    rmSync('shop', { recursive: true });
-    renameSync('origin', 'shop');
-    process.chdir('shop');
-    for (const name of ['base/web.yaml', 'web/values.yaml', 'widget.yaml']) {
-      editor.open(name);
-      const shown = (await editor.diagnostics(name)).map(describeShown);
-      expect(shown).toEqual(await describeValidated(name, '.'));
-      expect(shown).toHaveLength(1);
-    }
-    expect(editor.messages).toEqual([]);
-  },
-  60_000,
-);
+])('frontdesk lsp checks a folder without git if its working directory %s', async (_, cwd) => {
+  const files = {
+    ...overlay,
+    ...edit(chart, 'web/values.yaml', 'ClusterIP', 'Cluster'),
+    'base/web.yaml': misspelled,
+    'crd.yaml': crd('integer'),
+    'widget.yaml': widget,
+  };
+  useFiles(Object.fromEntries(Object.entries(files).map(([name, it]) => [`origin/${name}`, it])));
+  rmSync('.git', { recursive: true });
+  mkdirSync('shop');
+  const child = spawn(process.execPath, [program, 'lsp'], { cwd });
+  onTestFinished(() => child.kill());
+  const editor = new Editor(child.stdout, child.stdin);
+  await editor.initialize(['shop']);
+  rmSync('shop', { recursive: true });
+  renameSync('origin', 'shop');
+  process.chdir('shop');
+  for (const name of ['base/web.yaml', 'web/values.yaml', 'widget.yaml']) {
+    editor.open(name);
+    const shown = (await editor.diagnostics(name)).map(describeShown);
+    expect(shown).toEqual(await describeValidated(name, '.'));
+    expect(shown).toHaveLength(1);
+  }
+  expect(editor.messages).toEqual([]);
+});
 
 it('the bundle from which the other commands start has no language server', () => {
   const bundle = readFileSync(join(program, '../../commonjs/all.js'), 'latin1');

@@ -199,43 +199,39 @@ it('the target of an unsaved patch counts at the next keystroke in its base', as
   expect(await editor.summary()).toEqual([`${file}:14 missing-field`]);
 });
 
-it.each(['an overlay', 'Flux'])(
-  'under %s, the mistakes of a plain file show',
-  async (name) => {
-    const editor = await type('', layouts[name]([imagePatch('unrelated')]));
-    editor.open('plain.yaml', '');
-    const show = async (where, text) => {
-      editor.splice(where, 0, Infinity, text);
-      return (await editor.diagnostics(where)).map(describeShown);
-    };
-    const inputs = [
-      'custom-resources',
-      'follow-on-errors',
-      'formats',
-      'incomplete.partial',
-      'kinds',
-      'number-formats',
-      'repeated',
-      'rule-hints',
-      'syntax',
-      'unknown-fields',
-      'values',
-      'warnings',
-      'wrong-types',
-    ];
-    const hidden = [];
-    let count = 0;
-    for (const text of inputs.map((it) => readInput(`${it}.yaml`))) {
-      const [plain, shown] = [await show('plain.yaml', text), await show(file, text)];
-      hidden.push(...plain.filter((it) => !shown.includes(it)));
-      count += plain.length;
-    }
-    expect(count).toBeGreaterThan(200);
-    // Kustomize reads YAML 1.2, so it makes a string of this value, and the build is valid.
-    expect(hidden).toEqual([expect.stringContaining('data.debug of ConfigMap unquoted')]);
-  },
-  60_000,
-);
+it.each(['an overlay', 'Flux'])('under %s, the mistakes of a plain file show', async (name) => {
+  const editor = await type('', layouts[name]([imagePatch('unrelated')]));
+  editor.open('plain.yaml', '');
+  const show = async (where, text) => {
+    editor.splice(where, 0, Infinity, text);
+    return (await editor.diagnostics(where)).map(describeShown);
+  };
+  const inputs = [
+    'custom-resources',
+    'follow-on-errors',
+    'formats',
+    'incomplete.partial',
+    'kinds',
+    'number-formats',
+    'repeated',
+    'rule-hints',
+    'syntax',
+    'unknown-fields',
+    'values',
+    'warnings',
+    'wrong-types',
+  ];
+  const hidden = [];
+  let count = 0;
+  for (const text of inputs.map((it) => readInput(`${it}.yaml`))) {
+    const [plain, shown] = [await show('plain.yaml', text), await show(file, text)];
+    hidden.push(...plain.filter((it) => !shown.includes(it)));
+    count += plain.length;
+  }
+  expect(count).toBeGreaterThan(200);
+  // Kustomize reads YAML 1.2, so it makes a string of this value, and the build is valid.
+  expect(hidden).toEqual([expect.stringContaining('data.debug of ConfigMap unquoted')]);
+});
 
 it('an unquoted true shows, although kustomize quotes a yes in another object', async () => {
   const mapOf = (name, value) =>

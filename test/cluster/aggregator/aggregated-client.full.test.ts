@@ -21,4 +21,4 @@ it('a request of a controller times out if the backend never finishes its respon
     [503, 'example.com/v1: unexpected EOF'],
     [503, 'example.com/v1: context deadline exceeded'],
   ]);
-}, 30_000);
+});

@@ -42,5 +42,4 @@ it.each([true, false])(
     expect((await server.api.get(`${configmaps}/initial`)).code).toBe(200);
     expect((await server.api.get('/apis/example.com/v1/widgets')).code).toBe(200);
   },
-  90_000,
 );

@@ -117,7 +117,7 @@ it('a range of another IP family is reported with its effect on new Services', a
   await withServer([]);
   const log = await withServer(['--service-cluster-ip-range=fd00::/112']);
   expect(log).toContain('New Services that need an IPv6 address fail');
-}, 60_000);
+});
 
 describe('another --etcd-prefix', () => {
   it('is refused on the embedded store', async () => {
@@ -165,7 +165,7 @@ describe('a server without --encryption-provider-config', () => {
     await withServer([], async (api) => {
       expect(await namesAt(api, inDefault('configmaps'))).toContain('zz-last');
     });
-  }, 60_000);
+  });
 
   it.each(['secrets/default/zz', 'configmaps/a/first'])(
     'is refused if another program has encrypted %s',
@@ -182,7 +182,6 @@ describe('a server without --encryption-provider-config', () => {
       await expect(withServer([flag])).rejects.toThrow(`such as /registry/${path}`);
       await withServer([flag, encryptionFlag('secrets', [identity])]);
     },
-    60_000,
   );
 });
 
@@ -199,7 +198,7 @@ describe('a server without a key of its previous start', () => {
     await start([newKey], async (api) => {
       expect(await namesAt(api, inDefault('secrets'))).toEqual(['a']);
     });
-  }, 60_000);
+  });
 
   it('is refused if the key came from a reload', async () => {
     const clock = new DeferredTimerClock(5_000);
@@ -217,7 +216,7 @@ describe('a server without a key of its previous start', () => {
     };
     await withServer(flags, reloadAndWrite, { clock });
     await expect(start([key])).rejects.toThrow(refusal);
-  }, 60_000);
+  });
 
   it('keeps its keys at a reload until the objects have been rewritten', async () => {
     const clock = new DeferredTimerClock(5_000);
@@ -243,7 +242,7 @@ describe('a server without a key of its previous start', () => {
       '--encryption-provider-config-automatic-reload',
     ];
     await withServer(flags, rotate, { clock, log });
-  }, 60_000);
+  });
 
   it('checks custom resources, whose CRDs it does not serve yet', async () => {
     const etcd = await runEtcd();
@@ -258,5 +257,5 @@ describe('a server without a key of its previous start', () => {
     await etcd.member.store.txn(txnOf([{ type: 'put', key: storeKey, value }]));
     await startWith([newKey, key]);
     await expect(startWith([key])).rejects.toThrow('such as /registry/example.com/widgets/a.');
-  }, 60_000);
+  });
 });

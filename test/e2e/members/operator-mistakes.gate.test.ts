@@ -188,7 +188,6 @@ describe.each(directories)('on the directory: %s', (kind) => {
         await restoreCluster(members);
       }
     },
-    60_000,
   );
 });
 
@@ -216,7 +215,6 @@ describe('the advice of a refusal', () => {
         expect.arrayContaining(['snap', 'wal']),
       );
     },
-    60_000,
   );
 
   it.each([[['--name=b']], [['-join', '-listen-peer-urls', '-name']], [['--etcd-prefix=/other']]])(
@@ -231,6 +229,5 @@ describe('the advice of a refusal', () => {
       await expectOneCluster(c.dataDir);
       await c.stop('SIGTERM');
     },
-    60_000,
   );
 });

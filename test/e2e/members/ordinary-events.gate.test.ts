@@ -18,7 +18,7 @@ describe('a cluster of three, each of which has --join', () => {
     members = [await cluster.start('a'), await cluster.start('b'), await cluster.start('c')];
     [a, b, c] = members;
     a.flags.push(`--join=${b.kubeconfig}`);
-  }, 60_000);
+  });
   afterAll(() => cluster.close());
 
   async function expectAllSecretsOn(...running) {
@@ -36,7 +36,7 @@ describe('a cluster of three, each of which has --join', () => {
     expect(await c.becomesReady()).toBe(true);
     await expectAllSecretsOn(a, b, c);
     expect(members.map(({ output }) => output).join()).not.toContain('--join');
-  }, 60_000);
+  });
 
   it('turns on encryption and rotates the key, one member at a time', async () => {
     for (const keys of [
@@ -77,7 +77,7 @@ describe('a cluster of three, each of which has --join', () => {
     await c.stop('SIGTERM');
     await c.start();
     await expectAllSecretsOn(c);
-  }, 60_000);
+  });
 });
 
 describe('a server that is alone', () => {
@@ -116,7 +116,7 @@ describe('a server that is alone', () => {
     balancer.backend = clone;
     expect(await a.exits()).toBe(1);
     expect(a.output).toContain('a cluster of its own, but --join names another server');
-  }, 60_000);
+  });
 
   it('waits without data for a --join target that starts later', async () => {
     const cluster = new JoinedCluster();
@@ -133,5 +133,5 @@ describe('a server that is alone', () => {
     await a.start();
     expect(await b.becomesReady()).toBe(true);
     expect((await a.listMembers()).members).toHaveLength(2);
-  }, 60_000);
+  });
 });

@@ -58,7 +58,7 @@ beforeAll(async () => {
   );
   fs.cpSync(pathOf('foreign/pki'), pathOf('new CA/pki'), { recursive: true });
   fs.cpSync(pathOf('foreign/pki'), pathOf('foreign pki/pki'), { recursive: true });
-}, 60_000);
+});
 afterAll(() => fs.rmSync(root, { recursive: true }));
 
 /** Runs in a new working directory, where `data` is a copy of the named directory, or is absent. */

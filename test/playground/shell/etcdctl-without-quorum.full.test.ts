@@ -119,7 +119,7 @@ it("the page's etcdctl succeeds or fails without a quorum as etcd 3.7 does", asy
     code === waits ? 1 : code,
   ]);
   expect(codes).toEqual({ ...earlyExitCodes, ...Object.fromEntries(failing) });
-}, 90_000);
+});
 
 const isVersion37 = /Version: 3\.7\./.test(String(spawnSync('etcd', ['--version']).stdout));
 

@@ -105,7 +105,7 @@ describeWithEtcd("the page's etcdctl", () => {
       ...inFormats('etcdctl del ab c --prev-kv'),
       'etcdctl del e --prefix -w json --prev-kv',
     ]);
-  }, 60_000);
+  });
 
   it('runs transactions as the real one does', async () => {
     await compare([
@@ -121,7 +121,7 @@ describeWithEtcd("the page's etcdctl", () => {
       txn('\\nput a 1\\nput a 2\\n\\n\\n'),
       'etcdctl txn a',
     ]);
-  }, 60_000);
+  });
 
   it('prints the events of a watch as the real one does', async () => {
     await compare(['etcdctl put w 1', 'etcdctl del w']);
@@ -137,7 +137,7 @@ describeWithEtcd("the page's etcdctl", () => {
       expect(real.stdout).toMatch(/DELETE|"type":1/);
       expect(page.stdout).toBe(real.stdout);
     }
-  }, 60_000);
+  });
 
   it('compacts, lists the members and saves a snapshot as the real one does', async () => {
     await compare([
@@ -152,7 +152,7 @@ describeWithEtcd("the page's etcdctl", () => {
       'etcdctl member list -w table',
       'etcdctl snapshot save a.db',
     ]);
-  }, 60_000);
+  });
 
   // Later versions have more columns.
   const isVersion34 = String(spawnSync('etcdctl', ['version']).stdout).includes('version: 3.4.');
@@ -186,7 +186,7 @@ describeWithEtcd("the page's etcdctl", () => {
       stderr: expect.stringContaining('Active Alarm(s): NOSPACE'),
     });
     await compare(['etcdctl alarm list', 'etcdctl alarm disarm', 'etcdctl alarm list']);
-  }, 60_000);
+  });
 
   it('rejects mistakes with the messages and exit codes of the real one', async () => {
     const mistakes = `get; get ""; get a b --prefix; get a --prefix --from-key; get a --rev=999
@@ -195,7 +195,7 @@ describeWithEtcd("the page's etcdctl", () => {
       put none --ignore-value; del; del ""; del a b --prefix; watch; watch a b --prefix; compaction
       snapshot save`;
     await compare(mistakes.split(/\s*[;\n]\s*/).map((args) => `etcdctl ${args}`));
-  }, 60_000);
+  });
 
   it('grants, uses and revokes a lease as the real one does', async () => {
     // Each store chooses its own IDs, and the remaining time depends on the machine.
@@ -240,35 +240,31 @@ describeWithEtcd("the page's etcdctl", () => {
       'etcdctl elect chair anna -l',
       `printf 'get a\\n' | etcdctl watch -i`,
     ]);
-  }, 60_000);
+  });
 
   it.each([
     ['lock mutex', 'lock mutex', /^mutex\/[\da-f]+\r?\n\r?\n/m],
     ['elect chair anna', 'elect chair bob', /^chair\/[\da-f]+\r?\n(anna|bob)\r?\n/m],
-  ])(
-    '%s holds until Ctrl-C, and then %s takes over',
-    async (first, second, output) => {
-      const real = await runReal(
-        `exec 3< <(exec etcdctl ${first}); head -n 2 <&3; kill -INT $!; wait $!`,
-      );
-      expect(real.stdout).toMatch(output);
-      const [holder, waiter] = [openTerminal(), openTerminal()];
-      const holding = holder.session.run(`etcdctl ${first}`);
-      await until(() => output.test(holder.terminal.text));
-      const waiting = waiter.session.run(`etcdctl ${second}`);
-      const countKeys = async () =>
-        JSON.parse((await runPage(`etcdctl get ${first.split(' ')[1]}/ --prefix -w json`)).stdout)
-          .count;
-      await until(async () => (await countKeys()) === 2);
-      expect(waiter.terminal.text).not.toMatch(output);
-      holder.session.interrupt();
-      await until(() => output.test(waiter.terminal.text));
-      waiter.session.interrupt();
-      await Promise.all([holding, waiting]);
-      await until(async () => (await countKeys()) === undefined);
-    },
-    60_000,
-  );
+  ])('%s holds until Ctrl-C, and then %s takes over', async (first, second, output) => {
+    const real = await runReal(
+      `exec 3< <(exec etcdctl ${first}); head -n 2 <&3; kill -INT $!; wait $!`,
+    );
+    expect(real.stdout).toMatch(output);
+    const [holder, waiter] = [openTerminal(), openTerminal()];
+    const holding = holder.session.run(`etcdctl ${first}`);
+    await until(() => output.test(holder.terminal.text));
+    const waiting = waiter.session.run(`etcdctl ${second}`);
+    const countKeys = async () =>
+      JSON.parse((await runPage(`etcdctl get ${first.split(' ')[1]}/ --prefix -w json`)).stdout)
+        .count;
+    await until(async () => (await countKeys()) === 2);
+    expect(waiter.terminal.text).not.toMatch(output);
+    holder.session.interrupt();
+    await until(() => output.test(waiter.terminal.text));
+    waiter.session.interrupt();
+    await Promise.all([holding, waiting]);
+    await until(async () => (await countKeys()) === undefined);
+  });
 
   it('elect -l prints each leader, and watch -i the changes of each typed key', async () => {
     const [listener, watcher, candidate] = [openTerminal(), openTerminal(), openTerminal()];
@@ -284,7 +280,7 @@ describeWithEtcd("the page's etcdctl", () => {
     expect(watcher.terminal.text).toMatch(/PUT\r\ndesk\/[\da-f]+\r\nanna\r\n$/);
     for (const { session } of [listener, watcher, candidate]) session.interrupt();
     await Promise.all(running);
-  }, 60_000);
+  });
 
   it.each([
     ['etcdctl user list', /"user list" needs the real etcdctl/],

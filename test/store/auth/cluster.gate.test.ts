@@ -21,7 +21,7 @@ beforeAll(async () => {
   await b.auth.grantPermission('r', { type: 'readwrite', key: bytes('a') });
   await c.auth.grantRole('alice', 'r');
   await a.auth.enable();
-}, 60_000);
+});
 
 afterAll(async () => {
   await nodes.close();

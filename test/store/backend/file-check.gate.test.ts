@@ -75,7 +75,7 @@ describe('backend file validation', () => {
       await backend.close();
     }
     expect(rejected).toBeGreaterThan(20);
-  }, 60_000);
+  });
 
   it('accepts a file after each commit of random binary keys, values and deletions', async () => {
     const random = new Random(1);

@@ -41,7 +41,7 @@ it('a large request pipelined behind an unread response arrives intact', async (
   await api.close();
   await member.close();
   expect(failures).toEqual([]);
-}, 10_000);
+});
 
 it('a watch pipelined behind an unread response ends when the connection closes', async () => {
   const running = await runApi();

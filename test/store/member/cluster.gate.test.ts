@@ -31,7 +31,7 @@ describe('a bootstrapped three-member cluster', () => {
   let initialMembers: readonly Member[];
   beforeAll(async () => {
     initialMembers = await nodes.bootstrap('a', 'b', 'c');
-  }, 60_000);
+  });
   afterAll(async () => {
     await nodes.close();
     expect(nodes.failures).toEqual([]);
@@ -281,7 +281,7 @@ describe('a member without its data', () => {
     await nodes.stop('c');
     loseData('c');
     await expect(nodes.start('c', options)).rejects.toThrow(/has already been bootstrapped/);
-  }, 30_000);
+  });
 
   it('a member that lost its data is rejected even if it restarts first', async () => {
     const options = await startThree();
@@ -298,7 +298,7 @@ describe('a member without its data', () => {
       await nodes.start('a', options);
       await over;
     }
-  }, 30_000);
+  });
 
   it('a member that lost its data is rejected by peers that first recorded it under an earlier version', async () => {
     const options = await startThree();
@@ -318,7 +318,7 @@ describe('a member without its data', () => {
     await nodes.stop('c');
     loseData('c');
     await expect(nodes.start('c', options)).rejects.toThrow(/has already been bootstrapped/);
-  }, 30_000);
+  });
 });
 
 // Tests requests that are forwarded to a leader just as it fails.
@@ -347,7 +347,7 @@ describe('a lost leader', () => {
     faultInjectors.get(leader.name)!.isPartitioned = true;
     expect(await other.store.keepLeaseAlive(id)).toMatchObject({ id, ttlSeconds: 600 });
     expect(await other.store.leases()).toEqual([id]);
-  }, 60_000);
+  });
 });
 
 // Tests a member that returns with outdated peer URLs for the others.
@@ -374,5 +374,5 @@ describe('changed peer URLs', () => {
     const back = await nodes.start('a', { peerUrls: [away] });
     expect(await valueOf(back, 'key')).toBe('written meanwhile');
     expect(nodes.failures).toEqual([]);
-  }, 60_000);
+  });
 });

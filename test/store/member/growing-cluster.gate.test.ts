@@ -57,7 +57,7 @@ describe('a cluster that grows from one member', () => {
     await until(() => !learner.isLearner);
     expect(await valueOf(learner, 'key')).toBe('from before');
     expect(await cluster.members(true)).toMatchObject([{ isLearner: false }, { isLearner: false }]);
-  }, 30_000);
+  });
 
   it('adds voters one at a time, and none while an added voter has not started', async () => {
     const [first] = await nodes.bootstrap('a');
@@ -89,7 +89,7 @@ describe('a cluster that grows from one member', () => {
     expect(leader.isLeader).toBe(false);
     await nodes.stop(leader.name);
     await put(await nodes.leader(), 'after');
-  }, 30_000);
+  });
 
   it('refuses a member of --initial-cluster whose settings conflict, and admits it once they agree', async () => {
     const settingsWith = (prefix) => ({
@@ -115,7 +115,7 @@ describe('a cluster that grows from one member', () => {
     };
     await expect(nodes.start('d', { ...added, ...conflicting })).rejects.toThrow(refusal);
     expect((await nodes.start('d', { ...options, ...added })).isLearner).toBe(true);
-  }, 30_000);
+  });
 
   it('rejects a member that lost its data and tries to bootstrap again', async () => {
     await nodes.bootstrap('a', 'b', 'c');
@@ -124,7 +124,7 @@ describe('a cluster that grows from one member', () => {
     await expect(
       nodes.start('c', { initialCluster, dataDir: join(nodes.root, 'lost') }),
     ).rejects.toThrow(/has already been bootstrapped/);
-  }, 30_000);
+  });
 
   it('lets a member join again if it was stopped before receiving any state', async () => {
     const [first] = await nodes.bootstrap('a');
@@ -155,7 +155,7 @@ describe('a cluster that grows from one member', () => {
     const learner = await nodes.start('b', { initialCluster });
     expect(learner.isLearner).toBe(true);
     expect(await valueOf(learner, 'key', false)).toBe('v');
-  }, 30_000);
+  });
 
   it('notifies a member that was removed while it was down', async () => {
     await nodes.bootstrap('a', 'b', 'c');
@@ -165,7 +165,7 @@ describe('a cluster that grows from one member', () => {
     await retryOn('unhealthy', () => leader.cluster.removeMember(absent.header().memberId));
     const back = await nodes.start(absent.name);
     await expect(back.removed).resolves.toBeUndefined();
-  }, 30_000);
+  });
 
   it('serves only serializable reads without a quorum, and reports that it has no leader', async () => {
     await nodes.bootstrap('a', 'b', 'c');
@@ -187,7 +187,7 @@ describe('a cluster that grows from one member', () => {
     await expect(valueOf(left, 'key')).rejects.toMatchObject(code('timeout'));
     await expect(left.store.keepLeaseAlive(1n)).rejects.toMatchObject(code('timeout'));
     await expect(left.cluster.removeMember(1n)).rejects.toMatchObject(code('timeout'));
-  }, 30_000);
+  });
 
   it('restricts membership changes and maintenance to root when auth is enabled', async () => {
     const [first] = await nodes.bootstrap('a');
@@ -217,7 +217,7 @@ describe('a cluster that grows from one member', () => {
     expect(await cluster.members(true, guest)).toHaveLength(1);
     await expect(cluster.members(true, anonymous)).rejects.toMatchObject(code('user-empty'));
     await cluster.moveLeader(id, { user: 'root', authRevision: 0 });
-  }, 30_000);
+  });
 
   it('reports which bootstrap flag is inconsistent', async () => {
     await nodes.allocateUrls('a', 'b');

@@ -193,5 +193,5 @@ describeWithEtcd('HashKV', () => {
       await member.close();
       await etcd.stop();
     }
-  }, 60_000);
+  });
 });

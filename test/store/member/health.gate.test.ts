@@ -67,7 +67,7 @@ it('a leader whose database commit hangs reports it, transfers its leadership an
     `${leader.name}: this member cannot serve`,
     `${leader.name}: this member can serve again`,
   ]);
-}, 60_000);
+});
 
 it('a CORRUPT alarm makes only the member that it names unhealthy', async () => {
   const { nodes } = await startCluster();

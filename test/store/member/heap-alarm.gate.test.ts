@@ -58,7 +58,6 @@ it.each(['down', 'removed'])(
     await retryOn('no-space', () => put(leader, 'key'));
     expect(await leader.maintenance.alarms()).toEqual([]);
   },
-  60_000,
 );
 
 it("the quota's alarm rejects an update that adds no data, as in etcd", async () => {

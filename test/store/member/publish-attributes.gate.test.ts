@@ -25,7 +25,7 @@ it('a member that has moved updates its peer URL, but one that only advertises a
   await nodes.start('c', { updatesPeerUrls: true });
   expect(await listedUrls()).toEqual([nodes.urlOf('c')]);
   expect(nodes.log).toContainEqual(expect.stringContaining('c: peer URL changed from'));
-}, 30_000);
+});
 
 it('a member logs a change of its name, but not its first name or an unchanged one', async () => {
   const nodes = new TestNodes();
@@ -38,4 +38,4 @@ it('a member logs a change of its name, but not its first name or an unchanged o
   expect(nodes.log.filter((line) => line.includes('renamed'))).toEqual([
     'c: member c renamed to default. To undo that, restart it with --name=c',
   ]);
-}, 30_000);
+});

@@ -228,7 +228,6 @@ it.each([2, 3])(
       },
     );
   },
-  60_000,
 );
 
 it('draws an append that was built before a commit above the note on that commit', () => {
@@ -259,7 +258,7 @@ it('adds no rows for the pre-votes of a minority while the majority takes writes
   }
   expect(before).toBeGreaterThan(0);
   expect(countPreVotes()).toBe(before);
-}, 60_000);
+});
 
 it('folds the messages that a member replays from its startup into one row', () => {
   const scheduler = new PlaybackScheduler(new EventStore());
@@ -311,7 +310,7 @@ it('draws how a new leader replaces the conflicting entry of an old one, and say
     member: nameOf(old),
     text: expect.stringContaining(`entry ${agreed + 1} of term ${term}`),
   });
-}, 60_000);
+});
 
 it('draws a split vote when four of five members time out together', async () => {
   const observed = new ObservedCluster(1, 5, 0);
@@ -331,7 +330,7 @@ it('draws a split vote when four of five members time out together', async () =>
   expect(observed.cluster.leader.term).toBeGreaterThan(term);
   const reasons = arrows.map(({ flight }) => explain(flight));
   expect(reasons).toContainEqual(expect.stringMatching(/has already voted for itself/));
-}, 60_000);
+});
 
 it('draws no message as lost when healthy members have too many to report', async () => {
   const observed = new ObservedCluster(1, 3, 0);
@@ -346,7 +345,7 @@ it('draws no message as lost when healthy members have too many to report', asyn
   const { arrows, notes } = drawingOf(observed, since);
   expect(new Set(arrows.map(({ fate }) => fate))).toEqual(new Set(['delivered', 'unconfirmed']));
   expect(notes.map(({ text }) => text)).toContain('too many messages: some are not drawn');
-}, 60_000);
+});
 
 /** Returns a text for each note and arrow, from top to bottom. */
 const linesOf = (scheduler: PlaybackScheduler): string[] =>
@@ -376,7 +375,7 @@ it('keeps the rows of held acks, and draws the released ones before the commit',
   expect(released.map(({ flight }) => flight.sender).sort()).toEqual(
     observed.followerIds.map(nameOf),
   );
-}, 60_000);
+});
 
 it.each([
   ['just before', 999, ['vote?: held', 'is paused']],
