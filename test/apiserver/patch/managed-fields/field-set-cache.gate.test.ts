@@ -95,7 +95,8 @@ it('does not retain the request body of which a cached name is a slice', () => {
     import { podType } from '${urlOf('test/apiserver/patch/kubernetes-types')}';
     const bodyBytes = 4_000_000;
     function create(name) {
-      const body = ' '.repeat(bodyBytes) + JSON.stringify({ containers: [{ name }] });
+      // JSON.parse would copy the name. A duplicate key selects the parser that slices.
+      const body = ' '.repeat(bodyBytes) + '{"containers":[{"name":"","name":"' + name + '"}]}';
       const spec = parseJson(body, { onDuplicate: () => undefined });
       getCreatedFields({ type: podType }, { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec });
     }
