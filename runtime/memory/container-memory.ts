@@ -39,8 +39,8 @@ export function readCgroupLimitBytes(readFile: (path: string) => string): number
 }
 
 /** Omits mapped files such as the database, whose pages the kernel reclaims before it kills. */
-export function readAnonymousBytes(): number {
-  const status = readKernelFile('/proc/self/status');
+export function readAnonymousBytes(readFile = readKernelFile): number {
+  const status = readFile('/proc/self/status');
   return parseSizeBytes(status, 'RssAnon') + parseSizeBytes(status, 'VmSwap');
 }
 

@@ -1,5 +1,6 @@
 // Tests which cluster a command reaches if the user has named no kubeconfig.
-import { chmodSync, renameSync, symlinkSync } from 'node:fs';
+import fs, { chmodSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { resolve } from 'node:path';
 import {
   readClientConfig,
@@ -97,4 +98,42 @@ it('a local link to ~/.kube/config is not followed', async () => {
   renameSync(local, home);
   symlinkSync(resolve(home), local);
   await expect(reached()).rejects.toThrow('is not a regular file');
+});
+
+describe('--as applies to the credentials', () => {
+  const userOf = async (path?: string, context?: string) =>
+    (await readClientConfig(path, { context, as: 'ann' })).user;
+
+  it.each([
+    ['of a named file', home, undefined],
+    ['of a context', undefined, 'prod'],
+    ["of a local server's file", undefined, undefined],
+  ])('%s', async (_source, path, context) => {
+    setUp(kubeconfig('frontdesk'));
+    expect(await userOf(path, context)).toMatchObject({ as: 'ann' });
+  });
+
+  it("of a Pod's ServiceAccount", async () => {
+    setUp();
+    rmSync(home);
+    const directory = '/var/run/secrets/kubernetes.io/serviceaccount';
+    const tokenFile = `${directory}/token`;
+    Object.assign(process.env, {
+      KUBERNETES_SERVICE_HOST: '127.0.0.1',
+      KUBERNETES_SERVICE_PORT: '1',
+    });
+    jest.spyOn(fs, 'existsSync').mockImplementation((path) => path === tokenFile);
+    jest.spyOn(fs.promises, 'readFile').mockResolvedValue('shop\n');
+    syncBuiltinESMExports();
+    try {
+      expect(await readClientConfig(undefined, { as: 'ann' })).toEqual({
+        cluster: { server: 'https://127.0.0.1:1', 'certificate-authority': `${directory}/ca.crt` },
+        user: { tokenFile, as: 'ann' },
+        namespace: 'shop',
+      });
+    } finally {
+      jest.restoreAllMocks();
+      syncBuiltinESMExports();
+    }
+  });
 });

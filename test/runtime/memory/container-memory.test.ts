@@ -1,5 +1,6 @@
 import {
   estimateUsedBytes,
+  readAnonymousBytes,
   readCgroupLimitBytes,
 } from '../../../runtime/memory/container-memory.ts';
 
@@ -31,4 +32,10 @@ it.each([
   [400, 68, 250],
 ])('estimateUsedBytes of %d MiB, with %d allocated, is %d', (anonymous, allocated, used) => {
   expect(estimateUsedBytes(anonymous * 2 ** 20, allocated * 2 ** 20)).toBe(used * 2 ** 20);
+});
+
+it('readAnonymousBytes adds resident and swapped memory, but no mapped files', () => {
+  const status = ['VmRSS:\t4300 kB', 'RssAnon:\t300 kB', 'RssFile:\t4000 kB', 'VmSwap:\t20 kB'];
+  const files = { '/proc/self/status': status.join('\n') };
+  expect(readAnonymousBytes((path) => files[path])).toBe(320 * 1024);
 });

@@ -138,6 +138,18 @@ describe('scheduled snapshots', () => {
     await running.stop();
   });
 
+  it('resume from the newest of several files after a restart', async () => {
+    const first = schedule(3);
+    for (const minutes of [0, 10, 10]) await advance(first, minutes);
+    await first.stop();
+    const second = schedule(3);
+    await second.stop();
+    expect(second.status()).toMatchObject({
+      lastSuccessMs: startMs + 20 * minuteMs,
+      lastRevision: 4,
+    });
+  });
+
   it('resume from the existing files after a restart and delete partial ones', async () => {
     const first = schedule();
     await advance(first, 0);

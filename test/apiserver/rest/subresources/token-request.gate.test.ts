@@ -83,3 +83,24 @@ it('a token needs a consistent read of its ServiceAccount, and a bound object of
     /^422 .*must match the service account namespace/,
   );
 });
+
+it("a Pod's token has each object's own name and UID", async () => {
+  const rules = { audiences: ['api'], maxExpirationSeconds: 0 };
+  let count = 0;
+  const rest = await openRest({
+    accountTokens: { rules, issue: JSON.stringify },
+    newUid: () => `uid-${count++}`,
+  });
+  const create = async (plural, object) => {
+    const { name, uid } = (await rest.send(`create ${plural}`, object)).metadata;
+    return { name, uid };
+  };
+  const objects = {
+    account: await create('serviceaccounts', { metadata: { name: 'robot' } }),
+    node: await create('nodes', { metadata: { name: 'worker' } }),
+    pod: await create('pods', pod('web', { serviceAccountName: 'robot', nodeName: 'worker' })),
+  };
+  const spec = bound('Pod', 'web');
+  const { status } = await rest.send('create serviceaccounts/robot/token', { spec });
+  expect(JSON.parse(status.token)).toMatchObject(objects);
+});

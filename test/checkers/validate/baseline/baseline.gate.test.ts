@@ -305,6 +305,20 @@ describe('an entry without a finding', () => {
     await write(options);
     expect(readEntries()).toContain(entry);
   });
+
+  it.each([
+    ['another file is named', {}, { paths: 'ok.yaml' }],
+    ['its file is excluded', {}, { exclude: 'a.yaml' }],
+    ['its kind is skipped', {}, { skip: 'example.com/v1/Widget' }],
+    ['its file does not parse', { 'a.yaml': service('{"') }, {}],
+    ['missing schemas are ignored', {}, { ignoreMissingSchemas: true }],
+  ])('stays for a missing schema if %s', async (_case, changes, options) => {
+    await adopt({ 'a.yaml': widget(), 'ok.yaml': valid }, withSchemaWarnings);
+    const [entry] = readEntries();
+    for (const [file, text] of Object.entries(changes)) writeFileSync(file, text);
+    await write({ ...withSchemaWarnings, ...options });
+    expect(readEntries()).toContain(entry);
+  });
 });
 
 it.each([
