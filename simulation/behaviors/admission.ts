@@ -11,6 +11,7 @@ import { getObjects, getString, valueAt } from '../../apiserver/apimachinery/fie
 import { indexAnnotation, simulatedLabel, stoppedAnnotation } from '../nodes.ts';
 import { parseBehaviorAnnotation } from './parse.ts';
 import { behaviorAnnotation, overrideAnnotation } from './plan.ts';
+import { metricsAnnotation } from '../../controllers/autoscaler/declared-metrics.ts';
 
 const template = ['spec', 'template'];
 /** The path of the Pod or the Pod template in each kind. */
@@ -72,6 +73,7 @@ const knownKeys = {
     indexAnnotation,
     fallbackClassAnnotation,
     ignoreAnnotation,
+    metricsAnnotation,
   ],
   labels: [simulatedLabel],
 };

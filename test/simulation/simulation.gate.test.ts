@@ -230,6 +230,18 @@ describe('the PodBehavior admission plugin', () => {
     expect(warningsFor('Pod', object, object)).toEqual([]);
   });
 
+  it.each([
+    ['Pod', 'annotations', 'behavior', 'fail'],
+    ['Pod', 'annotations', 'behavior-override', 'fail'],
+    ['Deployment', 'annotations', 'ignore', 'drain-blocked'],
+    ['HorizontalPodAutoscaler', 'annotations', 'metrics', 'queue_length=30'],
+    ['Node', 'annotations', 'stopped', 'true'],
+    ['Node', 'labels', 'simulated', 'true'],
+  ])('does not warn about a %s whose %s have the documented key %s', (kind, map, name, value) => {
+    const object = { metadata: { [map]: { [`frontdesk.test/${name}`]: value } } };
+    expect(warningsFor(kind, object)).toEqual([]);
+  });
+
   it('does not warn about a Pod, an annotated template or an unrelated update', () => {
     expect(warningsFor('Pod', annotated)).toEqual([]);
     expect(warningsFor('Job', { ...annotated, spec: { template: annotated } })).toEqual([]);
