@@ -87,9 +87,7 @@ export class RestMapper {
 
     const failures: string[] = [];
     const [name = '', ...qualifier] = word.toLowerCase().split('.');
-    const candidates: ServedResource[] = [];
-    for await (const resource of this.#discover(qualifier.join('.'), failures))
-      candidates.push(resource);
+    const candidates = await Array.fromAsync(this.#discover(qualifier.join('.'), failures));
     const recovered = findResource(word, candidates);
     if (recovered !== undefined) return recovered;
     const advice =
@@ -130,10 +128,8 @@ export class RestMapper {
 
   /** Lists each resource once, in the best version that has it, and the versions that failed. */
   async listPreferred(): Promise<{ resources: ServedResource[]; failures: string[] }> {
-    const resources: ServedResource[] = [];
     const failures: string[] = [];
-    for await (const resource of this.#discover('', failures, aggregatedOrPlain))
-      resources.push(resource);
+    const resources = await Array.fromAsync(this.#discover('', failures, aggregatedOrPlain));
     return { resources: bestVersions(resources), failures };
   }
 

@@ -1,7 +1,7 @@
 // One attempt at a challenge. It checks the requirements against the store, and against the events
 // since the challenge was set up.
 import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.ts';
-import type { Clock } from '../runtime/time/clock.ts';
+import { sleep, type Clock } from '../runtime/time/clock.ts';
 import { decodeUtf8, encodeUtf8 } from '../runtime/text/utf8.ts';
 import { StoreError } from '../store/index.ts';
 import { ConsoleRequestError } from './control-commands.ts';
@@ -173,9 +173,7 @@ export class ChallengeAttempt {
     const readRevision = async () => (await store.range(query)).kvs[0]?.modRevision;
     const before = await readRevision();
     for (let waitedMs = 0; waitedMs < 3 * incrementIntervalMs; waitedMs += counterPollMs) {
-      await new Promise<void>((resolve) => {
-        clock.after(counterPollMs, resolve);
-      });
+      await sleep(clock, counterPollMs);
       if ((await readRevision()) !== before) return true;
     }
     return false;

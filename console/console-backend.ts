@@ -421,9 +421,7 @@ export class ConsoleBackend {
       } catch {
         // There is no leader, or the revision was compacted. The next attempt handles both.
       }
-      await new Promise<void>((resolve) => {
-        clock.after(retryDelayMs, resolve);
-      });
+      await sleep(clock, retryDelayMs);
     }
   }
 }

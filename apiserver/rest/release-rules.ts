@@ -1,7 +1,7 @@
 // Applies the server's release to a write: which fields are unknown, which are dropped and which
 // values are rejected. As in kube-apiserver, an update keeps a feature that the stored object already
 // uses, so an older release loses nothing that a newer one wrote.
-import { append } from '../../runtime/collections/collections.ts';
+import { append, getOrCompute } from '../../runtime/collections/collections.ts';
 import type { UnknownFields } from '../apimachinery/compiled-type.ts';
 import type { JsonObject } from '../apimachinery/kube-object.ts';
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.ts';
@@ -20,19 +20,16 @@ type Finders = Readonly<Record<Exclude<Effect, 'keeps'>, FeatureFinder>>;
 const findersByRelease = new WeakMap<Release, Finders>();
 
 function findersOf(release: Release): Finders {
-  let finders = findersByRelease.get(release);
-  if (finders === undefined) {
+  return getOrCompute(findersByRelease, release, () => {
     const featuresWith = (...effects: Effect[]): Feature[] =>
       features.filter((feature) => effects.includes(release.effectOf(feature)));
-    finders = {
+    return {
       unknown: new FeatureFinder(featuresWith('unknown')),
       // Defaulting and mutating admission can add a field after decoding.
       drops: new FeatureFinder(featuresWith('drops', 'unknown')),
       rejects: new FeatureFinder([...featuresWith('rejects'), ...legacyCelForms]),
     };
-    findersByRelease.set(release, finders);
-  }
-  return finders;
+  });
 }
 
 /** Returns the uses of features that have the effect, and that `stored` does not use. */

@@ -12,6 +12,7 @@ import type { AuthChange, AuthResult } from './command.ts';
 import { isAllowed, mergePermissions, type Access, type MergedPermissions } from './permissions.ts';
 import type { StoredUser } from './codec.ts';
 import type { SimpleTokens } from './simple-tokens.ts';
+import { getOrCompute } from '../../runtime/collections/collections.ts';
 
 /** The permission that etcd reports for the root role, regardless of what is stored. */
 const rootPermission: KeyPermission = {
@@ -133,12 +134,9 @@ export class AuthStore {
   }
 
   #permissionsOf(user: StoredUser): MergedPermissions {
-    let merged = this.#permissionCache.get(user.name);
-    if (!merged) {
-      // In data from old etcd versions, a user can refer to a deleted role.
-      merged = mergePermissions(user.roles.flatMap((role) => this.#usersAndRoles.role(role) ?? []));
-      this.#permissionCache.set(user.name, merged);
-    }
-    return merged;
+    // In data from old etcd versions, a user can refer to a deleted role.
+    return getOrCompute(this.#permissionCache, user.name, () =>
+      mergePermissions(user.roles.flatMap((role) => this.#usersAndRoles.role(role) ?? [])),
+    );
   }
 }

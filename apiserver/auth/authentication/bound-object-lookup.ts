@@ -1,5 +1,6 @@
 // Lets token authenticators look up the objects that a token is bound to.
 import type { StoredEntry } from '../../storage/cache/entry.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 /** Finds a core/v1 object by `name` or `namespace/name`. Returns undefined if it does not exist. */
 export type FindObject = (
@@ -19,10 +20,8 @@ export interface BoundObjectState {
 const stateCache = new WeakMap<StoredEntry, BoundObjectState>();
 
 export function getBoundObjectState(entry: StoredEntry): BoundObjectState {
-  const cached = stateCache.get(entry);
-  if (cached !== undefined) return cached;
-  const { uid = '', deletionTimestamp } = entry.metadata;
-  const state = { uid, deletionTimestamp };
-  stateCache.set(entry, state);
-  return state;
+  return getOrCompute(stateCache, entry, () => {
+    const { uid = '', deletionTimestamp } = entry.metadata;
+    return { uid, deletionTimestamp };
+  });
 }

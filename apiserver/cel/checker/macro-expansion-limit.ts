@@ -2,6 +2,7 @@
 // short expression can expand exponentially. Every pass after type checking relies on this limit.
 import { getAstChildren, type Expression } from '../parser/ast.ts';
 import type { CelIssue } from '../parser/source.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 /**
  * The limit on repeated nodes. The longest allowed expression has about this many without macros.
@@ -27,10 +28,8 @@ export class MacroExpansionLimit {
   }
 
   #sizeOf(expression: Expression): number {
-    const cached = this.#sizes.get(expression);
-    if (cached !== undefined) return cached;
-    const size = getAstChildren(expression).reduce((sum, child) => sum + this.#sizeOf(child), 1);
-    this.#sizes.set(expression, size);
-    return size;
+    return getOrCompute(this.#sizes, expression, () =>
+      getAstChildren(expression).reduce((sum, child) => sum + this.#sizeOf(child), 1),
+    );
   }
 }

@@ -12,6 +12,7 @@ import { add, exactly, multiply, union, unbounded, type SizeRange } from './size
 import { types, type Type } from '../checker/types.ts';
 import type { CelValue } from '../interpreter/values.ts';
 import { codePointLength } from '../interpreter/string-length.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 /** Returns the cost range. `root` is the type of `self`, with the size limits from its schema. */
 export const estimateCost = (expression: Expression, checked: CheckedAst, root?: Type): SizeRange =>
@@ -34,11 +35,7 @@ class CostEstimator {
   }
 
   estimate(expression: Expression): CostAndSize {
-    const known = this.#cache.get(expression);
-    if (known !== undefined) return known;
-    const estimated = this.#estimateNode(expression);
-    this.#cache.set(expression, estimated);
-    return estimated;
+    return getOrCompute(this.#cache, expression, () => this.#estimateNode(expression));
   }
 
   #estimateNode(expression: Expression): CostAndSize {

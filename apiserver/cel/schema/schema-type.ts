@@ -4,6 +4,7 @@
 import type { SchemaNode } from '../../apimachinery/schema-node.ts';
 import { types, type ObjectType, type SimpleType, type Type } from '../checker/types.ts';
 import { escapeIdentifier, isReservedWord } from './identifier-escaping.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 export interface SchemaField {
   /** The unescaped property name in the object. */
@@ -144,15 +145,11 @@ const isEmbedded = (node: SchemaNode): boolean =>
  */
 function asResource(node: SchemaNode): SchemaNode {
   if (mapValueSchema(node) !== undefined) return node;
-  const cached = resourceSchemas.get(node);
-  if (cached !== undefined) return cached;
-  const withResourceFields: SchemaNode = {
+  return getOrCompute(resourceSchemas, node, () => ({
     type: 'object',
     properties: { ...node.properties, ...resourceProperties(node) },
     required: node.required ?? [],
-  };
-  resourceSchemas.set(node, withResourceFields);
-  return withResourceFields;
+  }));
 }
 
 /** Returns undefined if the schema has no CEL type. */

@@ -8,6 +8,7 @@ import { isSameType } from '../../cel/checker/type-params.ts';
 import type { SchemaNode } from '../../apimachinery/schema-node.ts';
 import { rulesOf, type ValidationRule } from '../../schema/structural/cel-rule-fields.ts';
 import { resolveRuleFieldPath } from './field-path.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 export interface CompiledRule extends ValidationRule {
   readonly index: number;
@@ -33,15 +34,13 @@ const rulesCache = new WeakMap<SchemaNode, NodeRules>();
  * regardless of the schema.
  */
 export function getCompiledRules(node: SchemaNode, isResource: boolean): NodeRules {
-  const cached = rulesCache.get(node);
-  if (cached !== undefined) return cached;
-  const self = schemaToCelType(node, isResource);
-  const rules = rulesOf(node).map((rule, index) =>
-    compileRule({ ...rule, index }, node, self?.type),
-  );
-  const nodeRules = { type: self?.type, minBytes: self?.minBytes ?? 1, rules };
-  rulesCache.set(node, nodeRules);
-  return nodeRules;
+  return getOrCompute(rulesCache, node, () => {
+    const self = schemaToCelType(node, isResource);
+    const rules = rulesOf(node).map((rule, index) =>
+      compileRule({ ...rule, index }, node, self?.type),
+    );
+    return { type: self?.type, minBytes: self?.minBytes ?? 1, rules };
+  });
 }
 
 const noTypeMessage = 'rule declared on schema that does not support validation rules';

@@ -39,6 +39,7 @@ import type {
 } from './swagger-document.ts';
 import { gitVersionOf } from '../endpoints/version.ts';
 import type { Release } from '../../releases/release.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 const json = 'application/json';
 const protobufV1 = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
@@ -158,12 +159,7 @@ export class OpenApiV2 {
    * identity.
    */
   #parameter(parameter: Parameter): SwaggerParameter {
-    let converted = this.#parameters.get(parameter);
-    if (converted === undefined) {
-      converted = parameterFrom(parameter);
-      this.#parameters.set(parameter, converted);
-    }
-    return converted;
+    return getOrCompute(this.#parameters, parameter, () => parameterFrom(parameter));
   }
 
   #bodyParameter({ isRequired, schema }: OperationBody): SwaggerParameter {

@@ -32,6 +32,7 @@ import type { Parameter } from './openapi-parameters.ts';
 import { definitionsFor, TypeWriter } from './openapi-types.ts';
 import { gitVersionOf } from '../endpoints/version.ts';
 import type { Release } from '../../releases/release.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 const json = 'application/json';
 
@@ -205,12 +206,9 @@ export class OpenApiV3 {
   }
 
   #schemaJson(name: SchemaName, node: SchemaNode): string {
-    let serialized = this.#schemaJsonCache.get(node);
-    if (serialized === undefined) {
-      serialized = stringifyJson(this.#writer.definition(name, node));
-      this.#schemaJsonCache.set(node, serialized);
-    }
-    return serialized;
+    return getOrCompute(this.#schemaJsonCache, node, () =>
+      stringifyJson(this.#writer.definition(name, node)),
+    );
   }
 
   #pathJson({ parameters, operations }: ApiPath): string {
@@ -221,12 +219,9 @@ export class OpenApiV3 {
   }
 
   #parametersJson(parameters: readonly Parameter[]): string {
-    let serialized = this.#parameterJsonCache.get(parameters);
-    if (serialized === undefined) {
-      serialized = JSON.stringify(parameters.map(parameterOf));
-      this.#parameterJsonCache.set(parameters, serialized);
-    }
-    return serialized;
+    return getOrCompute(this.#parameterJsonCache, parameters, () =>
+      JSON.stringify(parameters.map(parameterOf)),
+    );
   }
 
   #operationJson(operation: Operation): string {

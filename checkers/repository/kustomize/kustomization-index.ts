@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.ts';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
-import { append, uniqueBy } from '../../../runtime/collections/collections.ts';
+import { append, getOrCompute, uniqueBy } from '../../../runtime/collections/collections.ts';
 import { fallBackOnError } from '../../fall-back-on-error.ts';
 import { listEntries } from '../files/find-files.ts';
 import { isInside, leadsOut, resolveInside, type Repository } from '../files/root.ts';
@@ -35,14 +35,11 @@ export class KustomizationIndex {
   }
 
   read(file: string): Kustomization {
-    let kustomization = this.#byFile.get(file);
-    if (kustomization === undefined) {
+    return getOrCompute(this.#byFile, file, () => {
       // Kustomize reads only the first document.
       const [content = emptyContent(file)] = this.sources.documentsOf(file);
-      kustomization = toKustomization(content, this.repository);
-      this.#byFile.set(file, kustomization);
-    }
-    return kustomization;
+      return toKustomization(content, this.repository);
+    });
   }
 
   /** Returns nothing if a directory, which is a real path, has no kustomization that may be read. */

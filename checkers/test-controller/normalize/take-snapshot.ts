@@ -12,6 +12,7 @@ import { changedPaths, flatten } from './flatten.ts';
 import { mayIgnorePartOfSchema } from './large-schema.ts';
 import { isLock } from './leader-lock.ts';
 import { findRecordedVersions } from './recorded-versions.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 export interface SnapshotOptions {
   readonly controllerUser: string;
@@ -39,19 +40,17 @@ function fieldsChangedBy(
   write: ObjectWrite,
   ignore: readonly IgnoreRule[],
 ): FieldPath[] {
-  const cached = changedFieldsCache.get(write);
-  if (cached !== undefined) return cached;
-  const { writes } = record;
-  const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
-  // A write without effect keeps the resourceVersion.
-  const isNewer =
-    Number(write.object.metadata.resourceVersion) > Number(before.metadata.resourceVersion);
-  const options = { expandsSchemas: mayIgnorePartOfSchema(ignore, subjectOf(record)) };
-  const paths = isNewer
-    ? changedPaths(flatten([before], options), flatten([write.object], options))
-    : [];
-  changedFieldsCache.set(write, paths);
-  return paths;
+  return getOrCompute(changedFieldsCache, write, () => {
+    const { writes } = record;
+    const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
+    // A write without effect keeps the resourceVersion.
+    const isNewer =
+      Number(write.object.metadata.resourceVersion) > Number(before.metadata.resourceVersion);
+    const options = { expandsSchemas: mayIgnorePartOfSchema(ignore, subjectOf(record)) };
+    return isNewer
+      ? changedPaths(flatten([before], options), flatten([write.object], options))
+      : [];
+  });
 }
 
 /** Whether a write changed something that is compared. */

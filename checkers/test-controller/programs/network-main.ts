@@ -43,8 +43,7 @@ async function serveRoutes(routes: readonly Route[]): Promise<void> {
     listeners.delete(address);
   }
   for (const [address, route] of wanted) {
-    const listener = listeners.get(address) ?? { route };
-    listeners.set(address, listener);
+    const listener = listeners.getOrInsert(address, { route });
     listener.route = route;
     let connectionCount = 0;
     // The endpoints are chosen round-robin, so that each run sees the same order.

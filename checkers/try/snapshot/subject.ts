@@ -135,10 +135,8 @@ export class Subject {
    */
   pods(namespace: string | undefined): Pod[] {
     if (!this.#keepsRunning) return this.#listPods(namespace);
-    const podsByNamespace = currentPods.get(this.snapshot) ?? new Map<string | undefined, Pod[]>();
-    const pods = getOrCompute(podsByNamespace, namespace, () => this.#listPods(namespace));
-    currentPods.set(this.snapshot, podsByNamespace);
-    return pods;
+    const podsByNamespace = getOrCompute(currentPods, this.snapshot, () => new Map());
+    return getOrCompute(podsByNamespace, namespace, () => this.#listPods(namespace));
   }
 
   podsInAllNamespaces(): Pod[] {

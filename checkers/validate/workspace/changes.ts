@@ -6,6 +6,7 @@ import { LRUCache } from 'lru-cache';
 import { readGitignores } from '../../repository/files/find-files.ts';
 import { withParents } from '../../repository/files/root.ts';
 import type { Survey } from '../host.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 /** `existence` means that a file was created or deleted. */
 export type DiskChange = 'content' | 'existence';
@@ -54,15 +55,13 @@ const sourcesBySurvey = new WeakMap<Survey, PathSet>();
  * `app.env` of a generator. A change to one of them matters whatever its name, even if git ignores it.
  */
 export function findSources(survey: Survey): PathSet {
-  const known = sourcesBySurvey.get(survey);
-  if (known !== undefined) return known;
-  // An `inline` reference is the text of a patch or a plugin, and not a path. A referenced
-  // kustomization is left out, because its directory would cover every file below it.
-  const namedFiles = (survey.index?.listTrees() ?? [])
-    .flatMap(({ references }) => references)
-    .filter(({ target }) => target.type !== 'kustomization' && target.type !== 'inline')
-    .map(({ directory, name }) => resolve(directory, name));
-  const sources = new PathSet([...survey.charts, ...namedFiles]);
-  sourcesBySurvey.set(survey, sources);
-  return sources;
+  return getOrCompute(sourcesBySurvey, survey, () => {
+    // An `inline` reference is the text of a patch or a plugin, and not a path. A referenced
+    // kustomization is left out, because its directory would cover every file below it.
+    const namedFiles = (survey.index?.listTrees() ?? [])
+      .flatMap(({ references }) => references)
+      .filter(({ target }) => target.type !== 'kustomization' && target.type !== 'inline')
+      .map(({ directory, name }) => resolve(directory, name));
+    return new PathSet([...survey.charts, ...namedFiles]);
+  });
 }

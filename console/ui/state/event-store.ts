@@ -18,6 +18,7 @@ import { lastIndexAtMost } from './monotonic-series.ts';
 import { KeyHistoryIndex, revisionsOf } from './key-history.ts';
 import type { ListedKey } from '../../api-types.ts';
 import { isBackgroundChange } from '../../key-categories.ts';
+import { getOrCompute } from '../../../runtime/collections/collections.ts';
 
 /** Older requests are evicted, except for open watches. */
 const maxRequests = 20_000;
@@ -82,12 +83,7 @@ export class EventStore {
   }
 
   member(name: string): MemberRecord {
-    let member = this.members.get(name);
-    if (member === undefined) {
-      member = newMember(name);
-      this.members.set(name, member);
-    }
-    return member;
+    return getOrCompute(this.members, name, () => newMember(name));
   }
 
   /** Adds the initial key list, whose revisions become columns to the left of the first event. */

@@ -25,6 +25,7 @@ import {
   checkRequiredResources,
   podUsage,
 } from './pod-usage.ts';
+import { getOrCompute } from '../../../../runtime/collections/collections.ts';
 
 /** Quantities by quota resource name. */
 export type UsageList = Map<string, Quantity>;
@@ -101,12 +102,10 @@ const cache = new WeakMap<CountedResource, QuotaEvaluator>();
 export function getQuotaEvaluator(resource: CountedResource): QuotaEvaluator | undefined {
   const { scope, plural, virtual } = resource;
   if (scope !== 'Namespaced' || plural === 'events' || virtual) return undefined;
-  const cached = cache.get(resource);
-  if (cached !== undefined) return cached;
-  const name = qualifiedName(resource);
-  const evaluator = ownValue(evaluators, name) ?? objectCountEvaluator(name);
-  cache.set(resource, evaluator);
-  return evaluator;
+  return getOrCompute(cache, resource, () => {
+    const name = qualifiedName(resource);
+    return ownValue(evaluators, name) ?? objectCountEvaluator(name);
+  });
 }
 
 function objectCountEvaluator(name: string): QuotaEvaluator {

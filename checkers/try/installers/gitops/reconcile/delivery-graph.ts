@@ -83,11 +83,9 @@ export class DeliveryGraph {
   awaitedBy(delivery: Delivery): readonly Delivery[] {
     // Helm does not wait for the Flux objects in a chart.
     const next = (it: Delivery) => (it.release ? [] : this.#find(this.healthChecksOf(it)));
-    const awaited = this.#awaited.get(delivery) ?? [
+    return this.#awaited.getOrInsertComputed(delivery, () => [
       ...closureOf(this.dependenciesOf(delivery), next),
-    ];
-    this.#awaited.set(delivery, awaited);
-    return awaited;
+    ]);
   }
 
   /** Whether `first` must be applied before `second`. In a cycle, a delivery precedes itself. */
