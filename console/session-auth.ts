@@ -1,9 +1,9 @@
 // Session authentication for the console. The printed link has a single-use token that is exchanged
 // for a cookie. Cross-site requests are rejected by Origin and Sec-Fetch-Site, and DNS rebinding by
 // Host.
-import { timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { UserInfo } from '../apiserver/apimachinery/user-info.ts';
+import { constantTimeEqual } from '../runtime/text/constant-time-equal.ts';
 
 export interface Viewer {
   /** Undefined for the owner, who opened the printed link. */
@@ -138,9 +138,4 @@ function addLink(links: Set<string>, token: string): void {
   links.add(token);
   const [oldest = ''] = links;
   if (links.size > maxLinks) links.delete(oldest);
-}
-
-function constantTimeEqual(a: string, b: string): boolean {
-  const [left, right] = [Buffer.from(a), Buffer.from(b)];
-  return left.length === right.length && timingSafeEqual(left, right);
 }

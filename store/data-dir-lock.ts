@@ -17,6 +17,7 @@ import fs from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { errorCode } from '../runtime/text/error-message.ts';
 
 export interface DirectoryLock {
   readonly release: () => void;
@@ -82,7 +83,7 @@ function lockByFile(dir: string, flag: number): DirectoryLock | LockConflict {
     try {
       return fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_CREAT | flag, 0o600);
     } catch (error) {
-      if (lockHeldCodes.includes(codeOf(error))) return undefined;
+      if (lockHeldCodes.includes(errorCode(error))) return undefined;
       throw error;
     }
   };
@@ -102,8 +103,8 @@ function inspectFile(dir: string, flag: number): LockState {
   try {
     fs.closeSync(fs.openSync(join(dir, lockFileName), fs.constants.O_RDONLY | flag));
   } catch (error) {
-    if (lockHeldCodes.includes(codeOf(error))) return 'held';
-    if (codeOf(error) !== 'ENOENT') return 'unknown';
+    if (lockHeldCodes.includes(errorCode(error))) return 'held';
+    if (errorCode(error) !== 'ENOENT') return 'unknown';
   }
   // A socket belongs to a process on Linux, such as one in a container.
   return listSockets(dir).length > 0 ? 'unknown' : 'free';
@@ -138,7 +139,7 @@ async function lockBySocket(dir: string): Promise<DirectoryLock | LockConflict> 
   try {
     return await lockInside(dir);
   } catch (error) {
-    if (!noSocketCodes.includes(codeOf(error))) throw error;
+    if (!noSocketCodes.includes(errorCode(error))) throw error;
   }
   const fallbackDir = fallbackDirOf(dir);
   fs.mkdirSync(fallbackDir, { recursive: true, mode: 0o700 });
@@ -236,7 +237,7 @@ class LockAttempt {
       return claim;
     } catch (error) {
       claim.#withdraw();
-      if (codeOf(error) === 'ENOENT') return undefined;
+      if (errorCode(error) === 'ENOENT') return undefined;
       throw error;
     }
   }
@@ -315,11 +316,11 @@ class ContenderProbe {
         resolve(true);
       });
       this.#socket.on('error', (error) => {
-        this.#isDenied = codeOf(error) === 'EACCES';
-        const isDead = staleSocketCodes.includes(codeOf(error));
+        this.#isDenied = errorCode(error) === 'EACCES';
+        const isDead = staleSocketCodes.includes(errorCode(error));
         // Any other error (no permission, full backlog) means a live process that cannot be
         // queried.
-        const wasReset = isConnected || resetCodes.includes(codeOf(error));
+        const wasReset = isConnected || resetCodes.includes(errorCode(error));
         if (!isDead && !wasReset) this.#reply = unknownOwner;
         resolve(!isDead);
       });
@@ -365,6 +366,3 @@ class ContenderProbe {
 
 /** Includes the hostname, because a PID alone is ambiguous across PID namespaces. */
 const describeSelf = (): string => `process ${process.pid} on ${hostname()}`;
-
-const codeOf = (error: unknown): unknown =>
-  typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { syncIfPossible, syncTreeIfPossible } from '../runtime/files/sync-path.ts';
 import { lockDirectory } from './data-dir-lock.ts';
+import { errorCode } from '../runtime/text/error-message.ts';
 
 export { inspectLock, isLockFile } from './data-dir-lock.ts';
 
@@ -62,7 +63,7 @@ export function ensureDirectory(path: string, mode = 0o700): void {
   try {
     makeLeafDirectory(path, mode);
   } catch (error) {
-    if (!isCode(error, 'ENOENT') || dirname(path) === path) throw error;
+    if (errorCode(error) !== 'ENOENT' || dirname(path) === path) throw error;
     ensureDirectory(dirname(path), mode);
     makeLeafDirectory(path, mode);
   }
@@ -73,7 +74,7 @@ function makeLeafDirectory(path: string, mode: number): void {
     fs.mkdirSync(path, { mode });
     syncIfPossible(dirname(path));
   } catch (error) {
-    if (!isCode(error, 'EEXIST')) throw error;
+    if (errorCode(error) !== 'EEXIST') throw error;
     requireDirectory(path);
   }
 }
@@ -83,19 +84,9 @@ function requireDirectory(path: string): void {
   fs.opendirSync(path).closeSync();
 }
 
-/**
- * Returns the system error code. Avoids instanceof, because the error may come from another realm.
- */
-function codeOf(error: unknown): string | undefined {
-  if (typeof error !== 'object' || error === null || !('code' in error)) return undefined;
-  return typeof error.code === 'string' ? error.code : undefined;
-}
-
-const isCode = (error: unknown, code: string): boolean => codeOf(error) === code;
-
 /** Formats an error as `EACCES: permission denied`. The caller adds the operation and the path. */
 export const describeError = (error: unknown): string =>
-  codeOf(error) === undefined
+  errorCode(error) === undefined
     ? String(error)
     : String(error)
         .replace(/^Error: /, '')

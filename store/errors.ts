@@ -114,6 +114,9 @@ export class StoreError extends Error {
   }
 }
 
+export const isStoreError = (error: unknown, code: StoreErrorCode): boolean =>
+  error instanceof StoreError && error.code === code;
+
 /** Returns the NOSPACE error for a full heap. `owner` names the process, such as `member a`. */
 export const heapFullError = (owner: string): StoreError =>
   new StoreError('no-space', {

@@ -6,11 +6,9 @@ import { duplexPair } from 'node:stream';
 import { connect, TLSSocket } from 'node:tls';
 import { clientTlsOptions } from '../../runtime/net/tls-options.ts';
 import { createServerCertificate, type KeyPair } from './certificates.ts';
+import { errorMessage } from '../../runtime/text/error-message.ts';
 
 const requiredUsages = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' };
-
-const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
 
 /**
  * Returns the reason why the CA cannot issue the server's certificates, or undefined if it can.
@@ -39,7 +37,7 @@ export async function findCaProblem(
     const reason = await verifyInHandshake(serving, ca);
     return reason && `a certificate for ${hosts.join(', ')} does not verify: ${reason}`;
   } catch (error) {
-    return messageOf(error);
+    return errorMessage(error);
   }
 }
 
@@ -62,7 +60,7 @@ async function verifyInHandshake(serving: KeyPair, ca: KeyPair): Promise<string 
     await once(client, 'secureConnect');
     return undefined;
   } catch (error) {
-    return messageOf(error);
+    return errorMessage(error);
   } finally {
     client.destroy();
     server.destroy();

@@ -9,7 +9,7 @@ import {
   type Source,
 } from '../../checkers/report.ts';
 import { append } from '../../runtime/collections/collections.ts';
-import { invisibleCharacters, printable } from '../../runtime/text/sanitize.ts';
+import { invisibleCharacters, printable, toUnicodeEscape } from '../../runtime/text/sanitize.ts';
 import { colorize } from './colors.ts';
 
 const colors = { error: 'delete', warning: 'update', note: 'quiet' } as const;
@@ -55,14 +55,11 @@ export const joinSections = (sections: readonly (readonly string[])[]): string =
     .map((lines) => lines.join('\n'))
     .join('\n\n')}\n`;
 
-const toJsonEscape = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-
 /**
  * A report often goes to a terminal or a log, so this also escapes what JSON allows in a string but
  * is unsafe there: C1 controls, invisible characters, and the `##[` of a GitHub workflow command.
  */
 export const formatJson = (report: object): string =>
   `${stringifyJson(report, 2)}\n`
-    .replace(/[\u007f-\u009f]|(?<=##)\[/g, toJsonEscape)
-    .replace(invisibleCharacters, toJsonEscape);
+    .replace(/[\u007f-\u009f]|(?<=##)\[/g, toUnicodeEscape)
+    .replace(invisibleCharacters, toUnicodeEscape);

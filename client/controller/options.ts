@@ -22,6 +22,7 @@ import { defaultBackoff, type Backoff } from '../../runtime/concurrency/work-que
 import { kindTypes, type InformerEvent } from '../list-watch/informer.ts';
 import type { Kind, Named, OptionallyTyped, Result, TypedCollection } from '../typed-client.ts';
 import { aDuration, type LeaderElectionOptions } from './leader-election.ts';
+import { isRecord } from '../../runtime/options/fields.ts';
 
 /** The objects of a kind that a controller watches. `O` is the type of such an object. */
 export interface WatchedKind<O = Stored<UntypedObject>> extends KindRef, Selectors {
@@ -206,11 +207,8 @@ export function generationChanged({ object, previous }: InformerEvent<unknown>):
   return generation !== previous?.metadata.generation;
 }
 
-const isObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const isKind = (value: unknown): boolean =>
-  isObject(value) && 'apiVersion' in value && 'kind' in value;
+  isRecord(value) && 'apiVersion' in value && 'kind' in value;
 
 const controllerTypes: Readonly<Record<keyof ControllerDefinition, OptionType>> = {
   for: { description: '{ apiVersion, kind }', accepts: isKind },
@@ -226,7 +224,7 @@ const controllerTypes: Readonly<Record<keyof ControllerDefinition, OptionType>> 
   reconcile: aFunction,
   indexes: {
     description: 'an object of functions',
-    accepts: (value) => isObject(value) && Object.values(value).every(aFunction.accepts),
+    accepts: (value) => isRecord(value) && Object.values(value).every(aFunction.accepts),
   },
   onGone: aFunction,
   onStarted: aFunction,
@@ -235,14 +233,14 @@ const controllerTypes: Readonly<Record<keyof ControllerDefinition, OptionType>> 
     description: 'a positive integer',
     accepts: (value) => Number.isInteger(value) && Number(value) > 0,
   },
-  backoff: { description: '{ initialDelayMs, maxDelayMs }', accepts: isObject },
+  backoff: { description: '{ initialDelayMs, maxDelayMs }', accepts: isRecord },
   onError: aFunction,
 };
 
 const managerTypes: Readonly<Record<keyof ManagerOptions, OptionType>> = {
   leaderElection: {
     description: '{ name }',
-    accepts: (value) => isObject(value) && 'name' in value,
+    accepts: (value) => isRecord(value) && 'name' in value,
   },
   healthPort: {
     description: 'a port from 1 to 65535',
@@ -263,7 +261,7 @@ export function checkRunControllerOptions(options: Partial<ControllerDefinition>
 export function checkRunControllersOptions(options: Partial<RunControllersOptions>): void {
   const controllers: OptionType = {
     description: 'an array of { for, reconcile }',
-    accepts: (value) => Array.isArray(value) && value.length > 0 && value.every(isObject),
+    accepts: (value) => Array.isArray(value) && value.length > 0 && value.every(isRecord),
   };
   checkOptionTypes(options, { controllers, ...managerTypes });
   if (options.controllers === undefined)

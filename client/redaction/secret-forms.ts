@@ -1,4 +1,5 @@
 // Lists the texts by which the value of a Secret can appear outside that Secret.
+import { toUnicodeEscape } from '../../runtime/text/sanitize.ts';
 
 /** The lines of a value are also recognized one by one, because logs indent and prefix them. */
 const minLineLength = 20;
@@ -52,9 +53,6 @@ export function encodingsOf(text: string): string[] {
 }
 
 const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
-
-const toUnicodeEscape = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
 const toPercentEscape = (character: string): string =>
   `%${character.charCodeAt(0).toString(16).toUpperCase()}`;

@@ -26,6 +26,7 @@ import { inParallel } from '../../runtime/concurrency/in-parallel.ts';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.ts';
 import type { ControllerApi } from './controller-api.ts';
 import type { ObjectMeta } from '../../apiserver/apimachinery/kube-object.ts';
+import { asBuffer } from '../../runtime/collections/as-buffer.ts';
 
 export interface RemainingObject {
   readonly resource: QualifiedResource;
@@ -119,7 +120,7 @@ export const awaitsRemoval = ({
  */
 function terminatingFinalizers(entry: StoredEntry | undefined): readonly string[] | undefined {
   try {
-    if (entry === undefined || !viewOf(entry.bytes).includes(deletionMarker)) return undefined;
+    if (entry === undefined || !asBuffer(entry.bytes).includes(deletionMarker)) return undefined;
     const { metadata } = entry;
     // A Pod's deletion takes two writes, and a restart or a change of leader can come between them.
     if (metadata.deletionTimestamp === undefined || awaitsRemoval(metadata)) return undefined;
@@ -128,9 +129,6 @@ function terminatingFinalizers(entry: StoredEntry | undefined): readonly string[
     return undefined;
   }
 }
-
-const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
-  Buffer.from(buffer, byteOffset, length);
 
 /** Deletes one object. Returns undefined if it no longer exists. */
 async function deleteOne(

@@ -37,3 +37,7 @@ export function closureOf<T>(start: Iterable<T>, next: (item: T) => Iterable<T>)
   for (const item of reached) for (const other of next(item)) reached.add(other);
   return reached;
 }
+
+/** Returns true if both lists have the identical items in the same order. */
+export const areListsEqual = <T>(a: readonly T[], b: readonly T[]): boolean =>
+  a.length === b.length && a.every((item, index) => item === b[index]);

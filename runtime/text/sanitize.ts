@@ -28,3 +28,11 @@ export const showInvisible = (text: string): string =>
  */
 export const hideUrlSecrets = (text: string): string =>
   text.replace(/\/\/[^/\s]*@/g, '//').replace(/(:\/\/[^\s"?]*)\?[^\s"]*?(?=[:,]?\s|"|$)/g, '$1');
+
+/** Returns the escape sequence of a UTF-16 code unit in JSON and YAML, such as `\u001b`. */
+export const toUnicodeEscape = (character: string): string =>
+  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+/** Serializes a value with HTML characters escaped, as Go's encoding/json does. */
+export const stringifyHtmlSafe = (value: unknown): string =>
+  JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, toUnicodeEscape);

@@ -12,6 +12,7 @@
 import { Buffer } from 'node:buffer';
 import { UnsupportedCommandError, type Command } from '../state/command.ts';
 import { packr } from './msgpack.ts';
+import { asBuffer } from '../../runtime/collections/as-buffer.ts';
 
 export interface BatchId {
   readonly nonce: number;
@@ -44,16 +45,13 @@ export function encodeBatch(id: BatchId, commands: readonly Uint8Array[]): Uint8
   return bytes;
 }
 
-const view = (bytes: Uint8Array): Buffer =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-
 export function decodeBatchId(data: Uint8Array): BatchId {
-  const bytes = view(data);
+  const bytes = asBuffer(data);
   return { nonce: bytes.readDoubleLE(0), sequence: bytes.readUInt32LE(8) };
 }
 
 export function decodeCommands(data: Uint8Array): Command[] {
-  const bytes = view(data);
+  const bytes = asBuffer(data);
   const batchVersion = bytes[versionOffset] ?? version;
   if (batchVersion > version)
     throw new UnsupportedCommandError(`commands of version ${batchVersion}`);

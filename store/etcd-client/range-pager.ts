@@ -3,7 +3,7 @@
 // values turn out to be much larger, the connection for pages refuses the response at its header
 // (see `maxPageBytes` in endpoint.ts), and the page is requested again with fewer keys.
 import type { Clock } from '../../runtime/time/clock.ts';
-import { StoreError } from '../errors.ts';
+import { isStoreError } from '../errors.ts';
 import type { KeyValue, RangeQuery, RangeResult } from '../kv.ts';
 import { maxPageBytes, type Connection } from './endpoint.ts';
 
@@ -39,7 +39,8 @@ export class RangePager {
         return await this.#readPages(query);
       } catch (error) {
         // The caller has named no revision, so it must not learn that the first page's is gone.
-        const isRevisionGone = hasCode(error, 'compacted') || hasCode(error, 'future-revision');
+        const isRevisionGone =
+          isStoreError(error, 'compacted') || isStoreError(error, 'future-revision');
         if (!isLatest || !isRevisionGone || attempt >= maxReadAttempts) throw error;
       }
     }
@@ -77,8 +78,8 @@ export class RangePager {
         return page;
       } catch (error) {
         if (limit === 1) throw error;
-        if (hasCode(error, 'request-too-large')) limit = Math.ceil(limit / maxGrowth);
-        else if (hasCode(error, 'timeout')) limit = 1;
+        if (isStoreError(error, 'request-too-large')) limit = Math.ceil(limit / maxGrowth);
+        else if (isStoreError(error, 'timeout')) limit = 1;
         else throw error;
       }
     }
@@ -106,6 +107,3 @@ function canBePaged(query: RangeQuery): boolean {
   );
   return (query.end?.length ?? 0) > 0 && !query.countOnly && !query.sort && !hasFilter;
 }
-
-const hasCode = (error: unknown, code: StoreError['code']): boolean =>
-  error instanceof StoreError && error.code === code;

@@ -12,6 +12,7 @@ import { crc32c } from '../backend/crc32c.ts';
 import { openFile, type ByteSource } from '../backup/byte-source.ts';
 import { BackupDamagedError } from '../backup/errors.ts';
 import { fieldMap, getNumberField } from './proto-fields.ts';
+import { hasZeroSector } from '../consensus/wal/frame.ts';
 
 export interface EtcdLog {
   readonly memberId: bigint;
@@ -80,15 +81,6 @@ function readFile(source: ByteSource, reader: WalReader, isLast: boolean): void 
     }
     offset = end;
   }
-}
-
-function hasZeroSector(bytes: Buffer, offset: number): boolean {
-  for (let start = 0; start < bytes.length;) {
-    const end = Math.min(bytes.length, start + 512 - ((offset + start) % 512));
-    if (bytes.subarray(start, end).every((byte) => byte === 0)) return true;
-    start = end;
-  }
-  return false;
 }
 
 class WalReader {

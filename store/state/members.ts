@@ -11,6 +11,7 @@ import {
   historyIdWrite,
   isCompleteHistoryId,
 } from './history-id.ts';
+import { stringifyHtmlSafe } from '../../runtime/text/sanitize.ts';
 
 /** The cluster version reported to etcd's tools. */
 export const clusterVersion = '3.6.0';
@@ -213,22 +214,15 @@ export function memberRemovalWrites(id: bigint): readonly BackendWrite[] {
  */
 export function encodeMember(member: MemberInfo): Uint8Array {
   const { id, peerUrls, isLearner, name, clientUrls, isStarted, firstStartId, dataDir } = member;
-  const fields = [`"id":${id.toString()}`, `"peerURLs":${json(peerUrls)}`];
+  const fields = [`"id":${id.toString()}`, `"peerURLs":${stringifyHtmlSafe(peerUrls)}`];
   if (isLearner) fields.push('"isLearner":true');
-  if (name !== '') fields.push(`"name":${json(name)}`);
-  if (clientUrls.length > 0) fields.push(`"clientURLs":${json(clientUrls)}`);
+  if (name !== '') fields.push(`"name":${stringifyHtmlSafe(name)}`);
+  if (clientUrls.length > 0) fields.push(`"clientURLs":${stringifyHtmlSafe(clientUrls)}`);
   if (isStarted) fields.push('"started":true');
-  if (firstStartId !== undefined) fields.push(`"firstStartID":${json(firstStartId)}`);
-  if (dataDir !== undefined) fields.push(`"dataDir":${json(dataDir)}`);
+  if (firstStartId !== undefined) fields.push(`"firstStartID":${stringifyHtmlSafe(firstStartId)}`);
+  if (dataDir !== undefined) fields.push(`"dataDir":${stringifyHtmlSafe(dataDir)}`);
   return Buffer.from(`{${fields.join(',')}}`);
 }
-
-/** Escapes the same characters as Go's HTML-safe JSON encoder. */
-const json = (value: unknown): string =>
-  JSON.stringify(value).replace(
-    /[<>&\u2028\u2029]/g,
-    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
 
 export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
   // Safe because frontdesk or etcd wrote this JSON, and missing fields get defaults.

@@ -3,6 +3,7 @@ import { ApiError, maxErrorCharacters, quote } from '../api-error.ts';
 import { isNil } from '../field-accessors.ts';
 import type { Json, JsonObject } from '../kube-object.ts';
 import { compareUtf8 } from '../utf8-compare.ts';
+import { stringifyHtmlSafe } from '../../../runtime/text/sanitize.ts';
 
 /**
  * What a rule knows about an error beyond upstream's fields. No response has it. The diagnostics in
@@ -91,13 +92,6 @@ export function formatBadValue(value: Json | undefined): string {
   return parts.join('') + (budget.left < 0 ? '...' : '');
 }
 
-/** Quotes a string with HTML characters escaped, as Go's encoding/json does. */
-const quoteHtmlSafe = (text: string): string =>
-  JSON.stringify(text).replace(
-    /[<>&\u2028\u2029]/g,
-    (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
-
 /**
  * Go sorts the keys of a map, and keeps the order of a struct's fields. The maps of built-in kinds,
  * such as labels and resource lists, have only strings as values.
@@ -121,7 +115,7 @@ function writeJson(value: Json, parts: string[], budget: { left: number }): void
     parts.push(text);
     budget.left -= text.length;
   };
-  if (typeof value === 'string') write(quoteHtmlSafe(value.slice(0, maxValueLength)));
+  if (typeof value === 'string') write(stringifyHtmlSafe(value.slice(0, maxValueLength)));
   else if (typeof value !== 'object' || value === null) write(String(value));
   else if (Array.isArray(value)) {
     write('[');
@@ -138,7 +132,7 @@ function writeJson(value: Json, parts: string[], budget: { left: number }): void
       if (budget.left < 0) return;
       const member = value[key];
       if (member === undefined) continue;
-      write(`${isFirst ? '' : ','}${quoteHtmlSafe(key.slice(0, maxValueLength))}:`);
+      write(`${isFirst ? '' : ','}${stringifyHtmlSafe(key.slice(0, maxValueLength))}:`);
       isFirst = false;
       writeJson(member, parts, budget);
     }

@@ -2,6 +2,7 @@
 // of their key. The output reads back as the same value in Kubernetes and in YAML 1.2 parsers.
 import type { Json } from '../kube-object.ts';
 import { maxImplicitKeyLength } from './dialect.ts';
+import { toUnicodeEscape } from '../../../runtime/text/sanitize.ts';
 
 export interface YamlWriterOptions {
   /** Whether keys are sorted, which is the default, or keep their order. */
@@ -98,6 +99,6 @@ function formatString(text: string): string {
   // A JSON string is a double-quoted YAML scalar once these characters are escaped too.
   return JSON.stringify(text).replaceAll(
     /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    toUnicodeEscape,
   );
 }

@@ -1,13 +1,13 @@
 // Authenticates bootstrap tokens (KEP-130), which new nodes use to request a certificate. A token
 // has the format `ID.SECRET` and is stored in the Secret kube-system/bootstrap-token-ID. It is
 // valid until it expires or the Secret is deleted.
-import { timingSafeEqual } from 'node:crypto';
 import type { Clock } from '../../../runtime/time/clock.ts';
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
 import { parseTime } from '../../apimachinery/time.ts';
 import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.ts';
 import type { FindObject } from './bound-object-lookup.ts';
 import type { TokenAuthenticator } from './bearer-token.ts';
+import { constantTimeEqual } from '../../../runtime/text/constant-time-equal.ts';
 
 const tokenPattern = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 export const bootstrapTokenType = 'bootstrap.kubernetes.io/token';
@@ -75,9 +75,4 @@ export function bootstrapTokenExpiryMs({
   expiration = '',
 }: Readonly<Record<string, string>>): number {
   return expiration === '' ? Infinity : (parseTime(expiration) ?? 0);
-}
-
-function constantTimeEqual(a: string, b: string): boolean {
-  const [left, right] = [Buffer.from(a), Buffer.from(b)];
-  return left.length === right.length && timingSafeEqual(left, right);
 }

@@ -12,6 +12,7 @@ import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/enco
 import { transcodeAs, transcodeObject } from '../../schema/protobuf/transcode.ts';
 import { partialMetadata } from './partial-metadata.ts';
 import { Reclaimable, type Memory } from '../../../runtime/memory/memory.ts';
+import { asBuffer } from '../../../runtime/collections/as-buffer.ts';
 
 const maxOverflowBytes = 8 * 1024 * 1024;
 
@@ -132,14 +133,11 @@ function parseSpan(json: Buffer, [start, end]: Span, managedSpan: Span): JsonObj
   return object;
 }
 
-const viewOf = (json: Uint8Array): Buffer =>
-  Buffer.from(json.buffer, json.byteOffset, json.byteLength);
-
 function readObject(json: Uint8Array): JsonObject {
   const { managedFields } = metadataSpans(json);
   return managedFields === undefined
     ? parse(decodeUtf8(json))
-    : parseSpan(viewOf(json), [0, json.length], managedFields);
+    : parseSpan(asBuffer(json), [0, json.length], managedFields);
 }
 
 function writeObject(object: JsonObject): Encoded {
@@ -164,7 +162,7 @@ export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
   },
   read: (json) => {
     const { metadata, managedFields = [0, 0] } = metadataSpans(json);
-    return parseSpan(viewOf(json), metadata, managedFields);
+    return parseSpan(asBuffer(json), metadata, managedFields);
   },
   write: (metadata) => ({
     apiVersion: `meta.k8s.io/${version}`,

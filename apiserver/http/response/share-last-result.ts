@@ -1,7 +1,6 @@
-type Frames = readonly Uint8Array[];
+import { areListsEqual } from '../../../runtime/collections/collections.ts';
 
-const areSameFrames = (a: Frames, b: Frames): boolean =>
-  a.length === b.length && a.every((frame, index) => frame === b[index]);
+type Frames = readonly Uint8Array[];
 
 /**
  * Caches the last result of `join`. Watchers that are served one after another have usually missed
@@ -13,7 +12,7 @@ export function shareLastResult<Result>(
 ): (frames: Frames) => Result {
   let last: { readonly frames: Frames; readonly result: Result } | undefined;
   return (frames) => {
-    if (last === undefined || !areSameFrames(last.frames, frames))
+    if (last === undefined || !areListsEqual(last.frames, frames))
       last = { frames, result: join(frames) };
     return last.result;
   };

@@ -1,10 +1,10 @@
 // Validates a CRD's defaults against its own schema. Nested defaults are not applied first, so each
 // default must include its required fields.
-import { compareUtf8 } from '../../apimachinery/utf8-compare.ts';
 import {
   invalid,
   formatFieldErrors,
   maxFieldErrors,
+  withSortedKeys,
   type FieldError,
 } from '../../apimachinery/validation/field-error.ts';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.ts';
@@ -85,7 +85,7 @@ function checkDefault(
 ): void {
   const { errors, budget, release } = state;
   const field = `${path}.default`;
-  const value = sortKeys(rawDefault);
+  const value = withSortedKeys(rawDefault);
   if (metadataPath !== undefined) {
     const problems = metadataProblems(value, metadataPath);
     if (problems.length > 0) {
@@ -108,14 +108,6 @@ function checkDefault(
   const reads = ['type', 'pattern', 'enum'].filter((keyword) => keyword in node);
   for (const error of checkValue(value, node, '', { release, budget }))
     errors.push({ ...nestError(field, error), reads });
-}
-
-/** Sorts keys, as Go does when it prints a map. */
-function sortKeys(value: Json): Json {
-  if (Array.isArray(value)) return value.map(sortKeys);
-  if (!isJsonObject(value)) return value;
-  const entries = Object.entries(value).sort(([a], [b]) => compareUtf8(a, b));
-  return Object.fromEntries(entries.map(([name, property = null]) => [name, sortKeys(property)]));
 }
 
 /** Validates a minimal resource that contains only this default. */

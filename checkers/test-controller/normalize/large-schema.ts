@@ -2,12 +2,9 @@
 // CRDs, to inject a CA, and comparing those fields after each step would take most of a sweep's time.
 import { createHash } from 'node:crypto';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.ts';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-} from '../../../apiserver/apimachinery/kube-object.ts';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import { isIgnored, type IgnoreRule } from '../model/scenario.ts';
+import { withSortedKeys } from '../../../apiserver/apimachinery/validation/field-error.ts';
 
 const maxSmallSchemaLength = 20_000;
 const digests = new WeakMap<JsonObject, string | undefined>();
@@ -15,6 +12,7 @@ const digests = new WeakMap<JsonObject, string | undefined>();
 /** Returns the value that stands for a large schema, such as `schema 3fa2c1d0e9b4`, or undefined for a small one. */
 export function digestLargeSchema(schema: JsonObject): string | undefined {
   if (!digests.has(schema)) {
+    // A client that updates the CRD may send the keys in another order.
     const text = stringifyJson(withSortedKeys(schema));
     const digest = createHash('sha256').update(text).digest('hex').slice(0, 12);
     digests.set(schema, text.length > maxSmallSchemaLength ? `"schema ${digest}"` : undefined);
@@ -35,11 +33,3 @@ export const mayIgnorePartOfSchema = (
       prefix.startsWith(versionsPath) || (field.includes('*') && versionsPath.startsWith(prefix));
     return mayMatch && isIgnored([objectRule], object);
   });
-
-/** A client that updates the CRD may send the keys in another order. */
-function withSortedKeys(value: Json): Json {
-  if (Array.isArray(value)) return value.map(withSortedKeys);
-  if (!isJsonObject(value)) return value;
-  const keys = Object.keys(value).sort();
-  return Object.fromEntries(keys.map((key) => [key, withSortedKeys(value[key] ?? null)]));
-}

@@ -123,7 +123,7 @@ function withoutChartOptions(options: TryOptions): TryOptions {
  * Resolving throws a UsageError for an invalid option. Its result is not needed until the case
  * runs.
  */
-function rejectInvalidOptions(options: TryOptions, nameOf: OptionNamer): void {
+export function rejectInvalidOptions(options: TryOptions, nameOf: OptionNamer): void {
   resolveOptions(options, nameOf);
 }
 

@@ -12,7 +12,7 @@ import { UsageError } from '../../../runtime/options/flag-parser.ts';
 import { expandGlob } from '../../../runtime/files/glob.ts';
 import type { OptionNamer } from '../../option-table.ts';
 import { repositoryOptionTable } from '../input/option-table.ts';
-import { needsUpgrade, requireOldVersion, resolveOptions } from '../input/options.ts';
+import { needsUpgrade, requireOldVersion } from '../input/options.ts';
 import { findRepositoryRoot } from '../../repository/files/root.ts';
 import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.ts';
 import type { TryOptions } from '../types.ts';
@@ -24,6 +24,7 @@ import {
   findSkipped,
   isGlob,
   onlyGiven,
+  rejectInvalidOptions,
   rejectUnusedChartOptions,
   type PlannedCase,
   type ProjectEntry,
@@ -283,11 +284,6 @@ function mentionUnreadConfig(nameOf: OptionNamer): string {
     .flatMap((directory) => names.map((name) => join(directory, name)))
     .find(hasSettingsForTry);
   return file === undefined ? '' : `; to read ${file}, give it as ${nameOf('config')}`;
-}
-
-/** Resolving throws for an invalid option. Its result is not needed until the case runs. */
-function rejectInvalidOptions(options: TryOptions, nameOf: OptionNamer): void {
-  resolveOptions(options, nameOf);
 }
 
 /** A pipe can be read only once, but each case reads its files again in another process. */

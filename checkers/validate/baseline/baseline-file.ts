@@ -21,6 +21,7 @@ import { SettingsError, SettingsFile } from '../../repository/files/settings-fil
 import { readText } from '../../repository/files/source-files.ts';
 import { pathNameOf, workingDirectory } from '../../repository/files/working-directory.ts';
 import { indexEntries, keyOf, type Entry } from './entry.ts';
+import { toUnicodeEscape } from '../../../runtime/text/sanitize.ts';
 
 export interface Baseline {
   readonly file: string;
@@ -179,10 +180,7 @@ accepted:
 const unsafeCharacter = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
 const formatValue = (value: string | number | boolean): string =>
-  JSON.stringify(value).replaceAll(
-    unsafeCharacter,
-    (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  JSON.stringify(value).replaceAll(unsafeCharacter, toUnicodeEscape);
 
 /** Writes an entry on one line, so that a git merge cannot mix the fields of two entries. */
 function formatEntry(entry: Entry): string {

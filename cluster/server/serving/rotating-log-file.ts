@@ -12,6 +12,7 @@ import { createGzip } from 'node:zlib';
 import { dayMs } from '../../../runtime/time/time-units.ts';
 import type { AuditRotation } from '../../flags/audit-flags.ts';
 import { sleep, type Clock } from '../../../runtime/time/clock.ts';
+import { errorCode } from '../../../runtime/text/error-message.ts';
 
 type Chunks = readonly { readonly chunk: Buffer }[];
 
@@ -117,7 +118,7 @@ export class RotatingLogFile extends Writable {
 
   /** Returns false if the write must not be retried. */
   async #waitForRetry(error: unknown): Promise<boolean> {
-    const isReaderBehind = hasCode(error, 'EAGAIN') && this.#stalledMs < maxStallMs;
+    const isReaderBehind = errorCode(error) === 'EAGAIN' && this.#stalledMs < maxStallMs;
     if (!isReaderBehind) this.onFailure(error);
     if (!isReaderBehind && !this.#isRetrying) return false;
     const delayMs = Math.min(this.#stalledMs + 1, maxRetryDelayMs);
@@ -195,7 +196,7 @@ async function openForAppend(path: string): Promise<OpenedFile> {
   const isMoved = (): Promise<boolean> =>
     stat(path).then(
       ({ ino }) => ino !== stats.ino,
-      (error: unknown) => hasCode(error, 'ENOENT'),
+      (error: unknown) => errorCode(error) === 'ENOENT',
     );
   return {
     size: stats.size,
@@ -208,10 +209,7 @@ async function openForAppend(path: string): Promise<OpenedFile> {
 
 /** Returns true if opening `path` has failed because it is a FIFO that no process reads yet. */
 export const lacksReader = async (path: string, error: unknown): Promise<boolean> =>
-  hasCode(error, 'ENXIO') && (await stat(path)).isFIFO();
-
-const hasCode = (error: unknown, code: string): boolean =>
-  error instanceof Error && 'code' in error && error.code === code;
+  errorCode(error) === 'ENXIO' && (await stat(path)).isFIFO();
 
 function backupPath(path: string, timeMs: number): string {
   const time = new Date(timeMs).toISOString().replaceAll(':', '-').replace('Z', '');

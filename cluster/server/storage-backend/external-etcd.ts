@@ -10,8 +10,8 @@ import { findEtcdOutage } from './suspend-watches.ts';
 import type { OpenStore, OpenStoreDeps } from './types.ts';
 import {
   connectEtcd,
-  StoreError,
   EtcdUnreachableError,
+  isStoreError,
   type EtcdClientOptions,
 } from '../../../store/index.ts';
 import { sleep } from '../../../runtime/time/clock.ts';
@@ -102,7 +102,7 @@ async function connectWithRetry(
   const endpoints = options.endpoints.join(',');
   const connect = (timeoutMs: number): Promise<OpenStore['store']> =>
     connectEtcd({ ...options, connectTimeoutMs: timeoutMs }).catch((error: unknown) => {
-      throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;
+      throw isStoreError(error, 'stopped') ? new EtcdUnreachableError(endpoints, error) : error;
     });
   return connect(firstAttemptTimeoutMs).catch((error: unknown) => {
     if (!(error instanceof EtcdUnreachableError)) throw error;
@@ -110,6 +110,3 @@ async function connectWithRetry(
     return connect(connectTimeoutMs);
   });
 }
-
-const isUnreachable = (error: unknown): boolean =>
-  error instanceof StoreError && error.code === 'stopped';

@@ -25,6 +25,7 @@ import { decodeKey, encodeKey } from '../../../apiserver/storage/keys.ts';
 import { sleep, type Clock } from '../../../runtime/time/clock.ts';
 import {
   BootstrapError,
+  isStoreError,
   prefixEnd,
   StoreError,
   type KeyValue,
@@ -164,7 +165,7 @@ export class KeyAgreement {
     try {
       if (this.#lease !== undefined) await store.keepLeaseAlive(this.#lease);
     } catch (error) {
-      if (!isLeaseGone(error)) throw error;
+      if (!isStoreError(error, 'lease-not-found')) throw error;
       this.#lease = undefined;
     }
     // A member that was cut off may have lost its record. This read needs no quorum.
@@ -235,7 +236,7 @@ export class KeyAgreement {
       } catch (error) {
         // A server must start on a full store. A later poll writes the record.
         if (isAlarmError(error)) return [];
-        if (!isLeaseGone(error)) throw error;
+        if (!isStoreError(error, 'lease-not-found')) throw error;
         this.#lease = undefined;
       }
     }
@@ -290,9 +291,6 @@ const haveSameKeys = (a: KeySummary, b: KeySummary): boolean =>
 
 // Safe because only KeyAgreement writes these keys.
 const parseRecord = ({ value }: KeyValue): KeyRecord => JSON.parse(decodeKey(value)) as KeyRecord;
-
-const isLeaseGone = (error: unknown): boolean =>
-  error instanceof StoreError && error.code === 'lease-not-found';
 
 /** The outage of an external etcd is logged elsewhere. */
 const isUnreachable = (error: unknown): boolean =>

@@ -11,6 +11,7 @@ import {
   type BackendView,
   type BackendWrite,
 } from '../../backend/backend.ts';
+import { asBuffer } from '../../../runtime/collections/as-buffer.ts';
 
 const entryHeaderBytes = 9;
 const trailerBytes = 13;
@@ -99,11 +100,8 @@ export async function* decodeSnapshotChunks(
   return undefined;
 }
 
-const view = (bytes: Uint8Array): Buffer =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-
 function checkTrailer(chunk: Uint8Array, entryCount: number, crc: number): void {
-  const end = view(chunk);
+  const end = asBuffer(chunk);
   if (end.length !== trailerBytes) throw new Error('the snapshot trailer is damaged');
   if (end.readDoubleLE(1) !== entryCount)
     throw new Error('the snapshot has the wrong number of entries');
@@ -111,7 +109,7 @@ function checkTrailer(chunk: Uint8Array, entryCount: number, crc: number): void 
 }
 
 function decodeEntries(chunk: Uint8Array): BackendWrite[] {
-  const bytes = view(chunk);
+  const bytes = asBuffer(chunk);
   const writes: BackendWrite[] = [];
   let offset = 0;
   while (offset < bytes.length) {

@@ -225,7 +225,7 @@ function findLaterFrame(
 }
 
 /** Returns true if a disk sector within the frame is all zeros, as if it was never written. */
-function hasZeroSector(frame: Uint8Array, offset: number): boolean {
+export function hasZeroSector(frame: Uint8Array, offset: number): boolean {
   let start = 0;
   while (start < frame.length) {
     const end = Math.min(frame.length, start + sectorBytes - ((offset + start) % sectorBytes));

@@ -5,6 +5,7 @@ import type { WatchEvent } from '../../kv.ts';
 import { messageType } from '../codec.ts';
 import type { ResponseHeader } from '../messages.ts';
 import { toWireEvent } from './kv-responses.ts';
+import { areListsEqual } from '../../../runtime/collections/collections.ts';
 
 const eventMessage = messageType('mvccpb.Event');
 const headerMessage = messageType('etcdserverpb.ResponseHeader');
@@ -50,7 +51,11 @@ export class WatchMessages {
   response(header: ResponseHeader, watchId: bigint, events: readonly WatchEvent[]): Buffer {
     const headerBytes = this.#header(header);
     const last = this.#lastResponse;
-    if (last?.header === headerBytes && last.watchId === watchId && isSame(last.events, events))
+    if (
+      last?.header === headerBytes &&
+      last.watchId === watchId &&
+      areListsEqual(last.events, events)
+    )
       return last.bytes;
     const parts = events.map((event) => this.event(event));
     const bytes = this.#join(headerBytes, watchId, false, parts);
@@ -159,7 +164,3 @@ export class WatchMessages {
 
 /** An upper bound on the size of a response's header, watch ID and fragment flag. */
 const maxEnvelopeBytes = 64;
-
-function isSame(a: readonly WatchEvent[], b: readonly WatchEvent[]): boolean {
-  return a.length === b.length && a.every((event, index) => event === b[index]);
-}

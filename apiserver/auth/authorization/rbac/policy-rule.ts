@@ -2,6 +2,7 @@
 import { isString } from '../../../../runtime/options/fields.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.ts';
 import type { Attributes, PolicyRule } from '../authorizer.ts';
+import { areListsEqual } from '../../../../runtime/collections/collections.ts';
 
 interface MergedRule {
   readonly rule: PolicyRule;
@@ -57,9 +58,6 @@ const differsOnlyInNames = (a: PolicyRule, b: PolicyRule): boolean =>
   areListsEqual(a.apiGroups, b.apiGroups) &&
   areListsEqual(a.resources, b.resources) &&
   areListsEqual(a.nonResourceURLs, b.nonResourceURLs);
-
-const areListsEqual = (a: readonly string[], b: readonly string[]): boolean =>
-  a.length === b.length && a.every((item, index) => item === b[index]);
 
 const readRule = (rule: JsonObject): PolicyRule => ({
   verbs: toStrings(rule['verbs']),
