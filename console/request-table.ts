@@ -22,8 +22,6 @@ interface RequestPage {
   readonly rows: readonly RequestRecord[];
   readonly total: number;
   readonly matching: number;
-  /** The number of matching requests that are newer than this page. */
-  readonly newer: number;
   /** The values that occur in the log, for the filters. */
   readonly users: readonly string[];
   readonly resources: readonly string[];
@@ -71,7 +69,6 @@ export function pageOfRequests(log: readonly RequestRecord[], filter: RequestFil
     rows: older.slice(-rowsPerPage).reverse(),
     total: log.length,
     matching: matching.length,
-    newer: matching.length - older.length,
     users: distinct((row) => row.user),
     resources: distinct((row) => row.resource),
     codes: distinct(({ code }) => String(code ?? '')),

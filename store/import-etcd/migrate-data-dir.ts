@@ -11,10 +11,7 @@ import { syncPath } from '../../runtime/files/sync-path.ts';
 import { systemClock } from '../../runtime/time/clock.ts';
 import { replaceMemberDir } from '../replace-member-dir.ts';
 
-export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
-  /** The directory that now holds etcd's original files. */
-  readonly originalDir: string;
-}
+type MigratedDataDir = ImportBucketsResult & LogIdentity;
 
 /**
  * Call it with the data directory locked and before anything else opens it. Returns undefined if
@@ -31,10 +28,9 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
     convertMember(member, staging),
   );
   assert(replacedPath !== undefined, "etcd's directory was moved aside");
-  const originalDir = freeName(join(dataDir, 'member.etcd'));
-  fs.renameSync(replacedPath, originalDir);
+  fs.renameSync(replacedPath, freeName(join(dataDir, 'member.etcd')));
   syncPath(dataDir);
-  return { ...result, originalDir };
+  return result;
 }
 
 async function convertMember(

@@ -13,18 +13,15 @@ export class Source {
   readonly text: string;
   /** The text split into code points, which is the unit of all offsets. */
   readonly codePoints: readonly string[];
-  readonly #name: string;
 
-  /** `name` precedes the line and column in error messages. */
-  constructor(text: string, name = '<input>') {
+  constructor(text: string) {
     this.text = text;
     // Splitting ASCII directly avoids the slow string iterator.
     this.codePoints = /^[\0-\x7f]*$/.test(text) ? text.split('') : Array.from(text);
-    this.#name = name;
   }
 
-  /** Formats the issues in source order. */
-  formatIssues(issues: readonly CelIssue[], name = this.#name): string {
+  /** Formats the issues in source order. `name` precedes each line and column. */
+  formatIssues(issues: readonly CelIssue[], name = '<input>'): string {
     const sorted = [...issues].sort((a, b) => a.offset - b.offset).slice(0, maxReportedIssues);
     return sorted.map((issue) => this.#formatIssue(issue, name)).join('\n');
   }

@@ -11,9 +11,9 @@ export function encodeJsonBody(value: object, pretty = false): Uint8Array {
   return encodeUtf8(pretty ? indentJson(json) : `${json}\n`);
 }
 
-export const jsonReply = (context: RequestContext, document: object, code = 200): Reply => ({
+export const jsonReply = (context: RequestContext, document: object): Reply => ({
   type: 'bytes',
-  code,
+  code: 200,
   contentType: 'application/json',
   body: encodeJsonBody(document, prefersPretty(context)),
 });

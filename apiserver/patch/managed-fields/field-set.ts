@@ -120,8 +120,8 @@ export const createNode = (inSet: boolean): MutableFieldSet => (inSet ? { [self]
  * Returns a mutable shallow copy. Object spread is five times slower for nodes with tens of
  * thousands of children.
  */
-export function copyNode(node: FieldSet, inSet = self in node): MutableFieldSet {
-  const copy = createNode(inSet);
+export function copyNode(node: FieldSet): MutableFieldSet {
+  const copy = createNode(self in node);
   for (const element of Object.keys(node)) copy[element] = childSet(node, element);
   return copy;
 }
