@@ -17,7 +17,6 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The repository root. This file runs from test/examples in the build directory. */
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const defaultStepTimeoutMs = 180_000;
 

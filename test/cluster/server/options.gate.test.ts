@@ -103,7 +103,6 @@ describe('startCluster', () => {
   });
 
   it('loads CRDs from a directory URL', async () => {
-    // The path is relative to the compiled test file.
     const crds = new URL('../../../docs/examples/operator/config', import.meta.url);
     const websites = { apiVersion: 'example.com/v1', kind: 'Website' };
     expect((await (await start({ crds })).client().list(websites)).items).toEqual([]);
