@@ -45,8 +45,8 @@ export function readAnonymousBytes(readFile = readKernelFile): number {
 }
 
 /**
- * Estimates the memory that is not available for new data. malloc rarely returns freed memory to
- * the kernel, so by `anonymousBytes` alone, a deletion would never make room. Only half of the freed
+ * Estimates the memory that is not available for new data. malloc keeps much of the memory that
+ * was freed, so by `anonymousBytes` alone, a deletion would never make room. Only half of the freed
  * memory counts as available, because it is fragmented, and V8's heap cannot grow into it.
  * @param allocatedBytes the size of the JavaScript heap, and of all buffers and connections.
  */

@@ -8,6 +8,7 @@ import { estimateUsedBytes, isMonitoredLimit, readAnonymousBytes } from './conta
 import { readHeapLimitBytes } from './heap-limit.ts';
 import type { Memory } from './memory.ts';
 import { containerRangeBytes, thresholds } from './thresholds.ts';
+import { trimMalloc } from './trim-malloc.ts';
 import { exposeCollector, loadV8, tuneV8, type Purpose } from './v8-flags.ts';
 import { lowerV8ThreadPriority } from './v8-thread-priority.ts';
 
@@ -33,6 +34,8 @@ export class ProcessMemory {
   #containerLimitBytes: number;
   /** The allocated bytes after the last collection. */
   #liveBytes = 0;
+  /** The bytes that V8 did not account for after malloc last returned its free pages. */
+  #nativeBytes = 0;
   #copiedBytes = 0;
   /** The bytes of large objects that were copied since the heap was last measured. */
   #largeCopiedBytes = 0;
@@ -104,7 +107,9 @@ export class ProcessMemory {
         this.#containerLimitBytes = this.#readContainerLimitBytes();
         if (this.#containerLimitBytes !== limitBytes) this.#onResize?.();
       }
-      if (this.#memory.isAtLeast('tight')) this.#collectIfContainerIsFull();
+      if (!this.#memory.isAtLeast('tight')) continue;
+      this.#collectIfContainerIsFull();
+      this.#trimIfContainerIsFull();
     }
   }
 
@@ -129,6 +134,19 @@ export class ProcessMemory {
     this.#collector ??= exposeCollector();
     this.#collector();
     this.#liveBytes = measureAllocatedBytes();
+  }
+
+  /** New pages cost time, so malloc keeps its free ones while the container has room for them. */
+  #trimIfContainerIsFull(): void {
+    const usage = this.measureContainer();
+    if (usage === undefined) return;
+    const usedBytes = readAnonymousBytes();
+    const nativeBytes = usedBytes - measureAllocatedBytes();
+    this.#nativeBytes = Math.min(this.#nativeBytes, nativeBytes);
+    if (fractionOf({ ...usage, usedBytes }) <= thresholds.shortAbove) return;
+    if (nativeBytes - this.#nativeBytes < thresholds.maxGarbageShare * usage.limitBytes) return;
+    trimMalloc();
+    this.#nativeBytes = readAnonymousBytes() - measureAllocatedBytes();
   }
 
   /** By default, each full collection of a large heap takes longer than an election timeout. */
@@ -164,6 +182,6 @@ function measureAllocatedBytes(): number {
   return statistics.total_physical_size + statistics.external_memory;
 }
 
-/** Node.js warns once that `measureMemory` is experimental, which an operator cannot act on. */
+/** Node.js warns once that each of these is experimental, which an operator cannot act on. */
 export const isMemoryMonitorWarning = ({ name, message }: Error): boolean =>
-  name === 'ExperimentalWarning' && message.startsWith('vm.measureMemory');
+  name === 'ExperimentalWarning' && /^(?:vm\.measureMemory|FFI) /.test(message);

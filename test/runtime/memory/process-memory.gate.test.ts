@@ -61,3 +61,27 @@ it.each([
     expect(output.split('\n')).toEqual([isTuned, isTuned, false].map(String));
   },
 );
+
+(process.platform === 'linux' ? it : it.skip)(
+  'the memory of freed buffers returns to the kernel once the container is nearly full',
+  () => {
+    const output = run(`
+      const { readAnonymousBytes } = await import('${urlOf('memory/container-memory')}');
+      const { exposeCollector } = await import('${urlOf('memory/v8-flags')}');
+      const { systemClock } = await import('${urlOf('time/clock')}');
+      const state = new Memory();
+      state.level = 'tight';
+      const limited = new ProcessMemory(state, () => 512 * 2 ** 20);
+      let buffers = Array.from({ length: 4000 }, () => Buffer.alloc(100_000, 1));
+      // The remaining buffers keep malloc from shrinking its heap.
+      buffers = buffers.filter((_, index) => index % 50 === 49);
+      exposeCollector()();
+      void limited.followContainer(systemClock);
+      while (readAnonymousBytes() > 200 * 2 ** 20 && performance.now() < 20_000)
+        await new Promise((resolve) => setTimeout(resolve, 20));
+      console.log(readAnonymousBytes() >> 20, buffers.length);
+      process.exit();`);
+    const [usedMib] = output.split(' ').map(Number);
+    expect(usedMib).toBeLessThanOrEqual(200);
+  },
+);
