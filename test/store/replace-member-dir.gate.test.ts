@@ -86,7 +86,8 @@ afterAll(() => nodes.close());
 /** Runs the operation in `work`. Resolves to false if it has fewer steps, and so was not killed. */
 async function runUntil(step: number, operation: string): Promise<boolean> {
   const args = [programPath, operation, String(step), JSON.stringify([...nodes.urls])];
-  const env = { ...process.env, TMPDIR: nodes.root };
+  // The cache saves two thirds of each of the many starts.
+  const env = { ...process.env, TMPDIR: nodes.root, NODE_COMPILE_CACHE: pathOf('compiled') };
   const child = spawn(process.execPath, args, { cwd: pathOf('work'), env, stdio: 'inherit' });
   const [code, signal] = await once(child, 'close');
   expect([0, 'SIGKILL']).toContain(signal ?? code);
