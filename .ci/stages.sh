@@ -1,15 +1,16 @@
 # The stages of .ci/run. The function stage_NAME is the stage NAME, which can also run alone,
 # because it installs and builds what it needs. The GitHub workflow runs each stage as a job.
 
-# The gate takes at most 40 minutes on two cores. It uses fixed seeds, so that only a change can
-# make it fail. It has every test file but those named *.full.test.ts.
+# Both tiers use fixed seeds, so that only a change can make them fail. `explore` is in neither.
+seed=${PROPERTY_SEED:-1}
+
+# The gate has every test file but those named *.full.test.ts.
 gate_stages=(lint tests gate-tests browser-sample first-start release-sample examples-sample)
 
-# The full tier has everything that the gate has: `all-tests` includes `tests` and `gate-tests`, and
-# each sample is replaced by the whole.
+# The full tier has everything that the gate has, with each sample replaced by the whole.
 full_stages=(
-  lint all-tests browser editors first-start release installed examples
-  mutants stress soak chaos disk-faults
+  lint tests gate-tests full-tests browser editors first-start installed examples
+  mutants release soak chaos stress disk-faults
 )
 
 # stages_beside STAGE: prints the later stages that may start while this one still runs in the
@@ -18,8 +19,11 @@ full_stages=(
 # leave.
 stages_beside() {
   case $1 in
-    lint) echo tests gate-tests all-tests ;;
-    first-start) echo release release-sample examples-sample ;;
+    lint) echo tests gate-tests ;;
+    first-start) echo release-sample examples-sample ;;
+    mutants) echo release ;;
+    soak) echo chaos ;;
+    stress) echo disk-faults ;;
   esac
 }
 
@@ -45,11 +49,7 @@ run_tests() {
   npm test --silent -- "${patterns[@]/#//}"
 }
 
-# run_built MODULE [ARGUMENT...]: builds, and runs a program below test/.
-run_built() {
-  npm run --silent build
-  node "test/$1.ts" "${@:2}"
-}
+build() { npm run --silent build; }
 
 # Builds, and then removes NODE_EXTRA_CA_CERTS for the rest of a stage that downloads nothing more.
 # Node.js parses that file at every start, which can take four times as long as the start itself.
@@ -78,16 +78,22 @@ stage_gate-tests() {
   node scripts/test.mjs '\.gate\.test' --maxWorkers="$workers" --testPathIgnorePatterns="/$browser_tests"
 }
 
-stage_all-tests() {
+# These test files of the gate take more cases from variables.
+use_more_cases() {
+  export DELETION_KILLS=20 FIELD_CASES=${FIELD_CASES:-30000} APPLY_HISTORIES=${APPLY_HISTORIES:-30}
+}
+tests_with_more_cases=(
+  test/controllers/kills.gate test/differential/{apply-deletions,fields/fields}.gate
+)
+
+stage_full-tests() {
   need_packages "${gate_programs[@]}" prometheus
   need_kubernetes
   need_flux
-  export TEST_STALLED_WATCH=1 DELETION_KILLS=20
-  export PROPERTY_SEED=$seed
-  export FIELD_CASES=${FIELD_CASES:-30000}
-  export APPLY_HISTORIES=${APPLY_HISTORIES:-30}
-  echo "PROPERTY_SEED=$PROPERTY_SEED"
-  npm test --silent -- /test/ --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
+  use_more_cases
+  export TEST_STALLED_WATCH=1
+  npm test --silent -- '\.full\.test' "${tests_with_more_cases[@]}" \
+    --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
   with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm. test/checkers/try/downloads/
 }
 
@@ -127,12 +133,13 @@ stage_browser-sample() {
 stage_release() {
   need_packages "${gate_programs[@]}" prometheus
   need_flux
-  run_built release/main
+  build
+  node test/release/main.ts
 }
 
 stage_release-sample() {
   prepare_offline_tests
-  run_built release/main test/e2e/readme. test/docs/{examples,library,own-manifests}.
+  node test/release/main.ts test/e2e/readme. test/docs/{examples,library,own-manifests}.
 }
 
 # The GitHub workflow also runs this on macOS and Windows.
@@ -148,18 +155,42 @@ stage_examples() {
     GOFLAGS="$(go env GOFLAGS) '-gcflags=all=-N -l -dwarf=false' -ldflags=-w"
     export GOFLAGS
   fi
-  run_built examples/main
+  node test/examples/main.ts
 }
 
-stage_examples-sample() { run_built examples/main node-test; }
+stage_examples-sample() { node test/examples/main.ts node-test; }
 
-stage_mutants() { run_built store-simulation/mutants-main; }
+stage_mutants() { build; nice -n 19 node test/store-simulation/mutants-main.ts; }
 
-# Each of these prints its new seed.
-stage_stress() { run_built store/crash-stress; }
-stage_soak() { run_built store-simulation/soak --seconds=120; }
-stage_chaos() { run_built chaos/main --seconds=95; }
+# The runs of one seed share none of their own seeds with those of another.
+stage_soak() { build; nice -n 19 node test/store-simulation/soak.ts --seed="${seed}000" --runs=100; }
+
+stage_stress() { build; SEED=$seed nice -n 19 node test/store/crash-stress.ts; }
+
+stage_chaos() { build; node test/chaos/main.ts --seed="$seed" --seconds=95; }
+
 stage_disk-faults() {
   need_packages strace
-  run_built store/disk-faults/main --cuts=120 --damages=250
+  build
+  node test/store/disk-faults/main.ts --seed="$seed" --cuts=120 --damages=250
+}
+
+# The test files of all tiers that generate their cases from a seed.
+stage_seeded-tests() {
+  need_packages "${gate_programs[@]}"
+  need_kubernetes
+  use_more_cases
+  export LEARNERS_PER_LESSON=${LEARNERS_PER_LESSON:-60}
+  local files
+  files=$(node test/support/list-seeded-tests.ts)
+  # shellcheck disable=SC2086 # Each line is a path.
+  run_tests $files
+}
+
+# A failure here is a finding, which may have nothing to do with the last change.
+stage_explore() {
+  export PROPERTY_SEED=${PROPERTY_SEED:-$((RANDOM + 2))}
+  local hint="To repeat a stage with this seed, run: PROPERTY_SEED=$PROPERTY_SEED .ci/run STAGE"
+  echo "$hint"
+  .ci/run seeded-tests soak chaos stress disk-faults || { echo "$hint" && return 1; }
 }

@@ -1,5 +1,5 @@
 # Runs each stage of .ci/run as a job: the gate for a change, and the full tier every night and for
-# a release.
+# a release. `explore` also runs every night, and its findings do not fail the run.
 name: CI
 
 on:
@@ -75,6 +75,22 @@ jobs:
           python-version: '3.15'
       - uses: ./.github/actions/prepare-runner
       - run: .ci/run ${{ matrix.stage }}
+
+  explore:
+    if: github.event_name == 'schedule'
+    continue-on-error: true
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          cache: npm
+      - uses: ./.github/actions/prepare-runner
+      - run: .ci/run explore
 
   other-systems:
     strategy:

@@ -23,7 +23,7 @@ stage_lint() { echo 'output of lint'; [ -z "\${LINT_FAILS:-}" ]; }
 stage_first() { cd "$scratch"; echo 'output of first'; }
 stage_second() { true; }
 stage_editing() { touch edited; }
-stage_broken() { echo "seed $seed"; false; echo 'after the failure'; }
+stage_broken() { false; echo 'after the failure'; }
 `;
 
 let clone;
@@ -86,14 +86,13 @@ describe('.ci/run', () => {
     });
   });
 
-  it('resumes with the same seed and without the passed stages, only on the same commit', () => {
+  it('resumes without the passed stages, only on the same commit', () => {
     const commit = 'git -c user.name=test -c user.email=test@example.com commit -qm test';
     execSync(`git init -q && git add . && ${commit}`, { cwd: clone });
     const resume = () => run(['--full', '--resume']);
     const [first, second] = [resume(), resume()];
     expect(second).toMatchObject({ status: 1, results: first.results });
     expect(second.stdout).not.toContain('output of');
-    expect(second.stdout).toContain(/seed \d+\n/.exec(first.stdout)[0]);
 
     writeFileSync(join(clone, 'changed'), '');
     expect(resume().stderr).toContain('commit your changes first');

@@ -7,8 +7,8 @@ import { hasPassed } from './passed-files.mjs';
 const slow =
   /\.full\.|\/test\/(abandoned-work|contracts|differential|docs|e2e\/members|store\/upgrade|store-simulation)\/|\/(smoke|replace-member-dir)\./;
 
-/** This small file runs for more than half an hour on one core. */
-const slowest = /\/seeded-learners\.full\./;
+/** These small files take the longest of all. */
+const slowest = /\/(seeded-learners|stalled-clients)\.full\./;
 
 /** The slow files have all started when this share of the others has. */
 const slowFilesShare = 0.3;
