@@ -2,7 +2,6 @@
 # because it installs and builds what it needs. The GitHub workflow runs each stage as a job.
 
 # Both tiers use fixed seeds, so that only a change can make them fail. `explore` is in neither.
-seed=${PROPERTY_SEED:-1}
 
 # The gate has every test file but those named *.full.test.ts.
 gate_stages=(lint tests gate-tests browser-sample first-start release-sample examples-sample)
@@ -67,23 +66,24 @@ stage_lint() {
 # The README's test command, which needs only Node.js.
 stage_tests() { npm test; }
 
-# One run of Jest keeps its workers warm, and fills the waits of the long tests with short ones.
-# These tests wait more than those of `npm test`, so they get one more worker.
+count_cores() { node -p 'Math.min(os.availableParallelism(), 8)'; }
+
+# These tests start real servers, whose elections and timeouts need a core for each file.
 stage_gate-tests() {
   need_packages "${gate_programs[@]}"
   need_kubernetes
   prepare_offline_tests
-  local workers
-  workers=$(node -p 'Math.min(os.availableParallelism() + 2, 8)')
-  node scripts/test.mjs '\.gate\.test' --maxWorkers="$workers" --testPathIgnorePatterns="/$browser_tests"
+  node scripts/test.mjs '\.gate\.test' --maxWorkers="$(count_cores)" \
+    --testPathIgnorePatterns="/$browser_tests"
 }
 
 # These test files of the gate take more cases from variables.
 use_more_cases() {
-  export DELETION_KILLS=20 FIELD_CASES=${FIELD_CASES:-30000} APPLY_HISTORIES=${APPLY_HISTORIES:-30}
+  export DELETION_KILLS=20 APPLY_CASES=30
+  export FIELD_CASES=${FIELD_CASES:-30000} APPLY_HISTORIES=${APPLY_HISTORIES:-30}
 }
 tests_with_more_cases=(
-  test/controllers/kills.gate test/differential/{apply-deletions,fields/fields}.gate
+  test/controllers/kills.gate test/differential/{apply,apply-deletions,fields/fields}.gate
 )
 
 stage_full-tests() {
@@ -92,7 +92,9 @@ stage_full-tests() {
   need_flux
   use_more_cases
   export TEST_STALLED_WATCH=1
-  npm test --silent -- '\.full\.test' "${tests_with_more_cases[@]}" \
+  # The extra worker is for stalled-clients.full, which starts first and waits for most of the run.
+  node scripts/test.mjs '\.full\.test' "${tests_with_more_cases[@]}" \
+    --maxWorkers=$(($(count_cores) + 1)) \
     --testPathIgnorePatterns="/$browser_tests|/$editor_tests"
   with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm. test/checkers/try/downloads/
 }
@@ -160,19 +162,35 @@ stage_examples() {
 
 stage_examples-sample() { node test/examples/main.ts node-test; }
 
-stage_mutants() { build; nice -n 19 node test/store-simulation/mutants-main.ts; }
+stage_mutants() {
+  build
+  nice -n 19 node test/store-simulation/mutants-main.ts
+}
 
-# The runs of one seed share none of their own seeds with those of another.
-stage_soak() { build; nice -n 19 node test/store-simulation/soak.ts --seed="${seed}000" --runs=100; }
+# The runs have consecutive seeds, which must not overlap with those of the next PROPERTY_SEED.
+stage_soak() {
+  build
+  nice -n 19 node test/store-simulation/soak.ts --seed="${PROPERTY_SEED:-1}000" --runs=200
+}
 
-stage_stress() { build; SEED=$seed nice -n 19 node test/store/crash-stress.ts; }
+stage_stress() {
+  build
+  nice -n 19 node test/store/crash-stress.ts
+}
 
-stage_chaos() { build; node test/chaos/main.ts --seed="$seed" --seconds=95; }
+# The fixed seeds of this stage and the next have failed before.
+stage_chaos() {
+  build
+  local seed
+  for seed in ${PROPERTY_SEED:-788450714 1111633517 2136097076}; do
+    node test/chaos/main.ts --seed="$seed" --seconds=95
+  done
+}
 
 stage_disk-faults() {
   need_packages strace
   build
-  node test/store/disk-faults/main.ts --seed="$seed" --cuts=120 --damages=250
+  node test/store/disk-faults/main.ts --seed="${PROPERTY_SEED:-1688748215}" --cuts=120 --damages=250
 }
 
 # The test files of all tiers that generate their cases from a seed.

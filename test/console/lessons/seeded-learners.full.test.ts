@@ -1,9 +1,14 @@
 import { lessons, numberOf } from '../../../console/lessons/lessons.ts';
+import { seed } from '../../support/seeds.ts';
 import { runLearners } from './run-learners.ts';
 
-const learnerCount = 200;
-const batchSize = 20;
-const firstSeeds = Array.from({ length: learnerCount / batchSize }, (_, n) => 1 + n * batchSize);
+/** `.ci/run explore` sets a larger number. */
+const learnerCount = Number(process.env['LEARNERS_PER_LESSON'] ?? 10);
+const batchSize = 10;
+const firstSeeds = Array.from(
+  { length: Math.ceil(learnerCount / batchSize) },
+  (_, batch) => 1 + (seed - 1) * learnerCount + batch * batchSize,
+);
 
 describe.each(lessons.map(numberOf))('lesson %i', (number) => {
   it.each(firstSeeds)(

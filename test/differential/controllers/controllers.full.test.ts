@@ -3,6 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { seed } from '../../support/seeds.ts';
 import { until } from '../../support/until.ts';
 import { replicaSet, service } from '../../support/objects/workloads.ts';
 import { missingPrograms, startClusters } from './clusters.ts';
@@ -98,7 +99,7 @@ const suite = describeNeeding(
   missingPrograms.length === 0,
 );
 
-suite('the simulated controllers act like the real ones', () => {
+suite(`the simulated controllers act like the real ones, with the seed ${seed}`, () => {
   const compare = async (scenario) => {
     await (ready ??= start());
     await run(scenario);

@@ -10,6 +10,7 @@ import * as fc from 'fast-check';
 import runWithCircus from 'jest-circus/runner';
 import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../cleanup.ts';
+import { seed } from '../seeds.ts';
 import { holdOutput } from './hold-output.mjs';
 import { requireAssertions } from './require-assertions.mjs';
 import { skipAfterTimeout } from './skip-after-timeout.mjs';
@@ -17,7 +18,7 @@ import { skipAfterTimeout } from './skip-after-timeout.mjs';
 const require = createRequire(import.meta.url);
 
 // Without a seed, a property-based test could fail a change that has nothing to do with it.
-fc.configureGlobal({ seed: Number(process.env.PROPERTY_SEED ?? 1) });
+fc.configureGlobal({ seed });
 
 // Each entry point of jest-circus has its own copy of the code, and the first to load provides the
 // event handlers. That must be the one that runs the tests, or uncaught errors are not attributed.
