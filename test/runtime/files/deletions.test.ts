@@ -9,7 +9,7 @@ const root = fileURLToPath(rootUrl);
 const read = (path) => readFileSync(join(root, path), 'utf8');
 
 const systemCall =
-  /\b(rm|rmdir|unlink|rename|f?truncate|writeFile|createWriteStream|copyFile|cp)(Sync)?\(/;
+  /\b(rm|rmdir|unlink|rename|f?truncate|writeFile|createWriteStream|copyFile|cp|mkdtempDisposable)(Sync)?\(/;
 const ownCall = /\b(replaceFile|writePrivate|writeOutput)\((?!'-')/;
 
 const deletesOrReplaces = (text) =>
