@@ -102,7 +102,7 @@ export const bareServer: Target = {
   kind: 'bare',
   version: 'a bare Node.js server',
   launch(server, flags) {
-    server.spawnServer(process.execPath, [sibling('bare-server.ts'), ...flags]);
+    server.spawnServer(process.execPath, [sibling('bare-server.mjs'), ...flags]);
   },
 };
 
