@@ -16,7 +16,8 @@ function loadTrim(): () => void {
       .dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
     return () => functions.malloc_trim(0n);
   } catch {
-    // musl has no such function, because it returns free pages by itself.
+    // musl has no such function, because it returns free pages by itself. Node.js can also
+    // be built or started without FFI.
     return () => undefined;
   }
 }

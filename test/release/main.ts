@@ -51,6 +51,7 @@ function applyUpgradeSteps(directory) {
   }
 }
 
+/** Later releases run their tests from the source, and need neither this step nor dist/checkers. */
 async function transpileTests(directory) {
   const { sourceDirectories } = await importFile(directory, 'scripts/project.mjs');
   const transpile = ['scripts/transpile.mjs', '0', ...sourceDirectories, 'test'];
