@@ -207,6 +207,9 @@ stage_seeded-tests() {
 
 # A failure here is a finding, which may have nothing to do with the last change.
 stage_explore() {
+  if $resumes && [ -z "${PROPERTY_SEED:-}" ]; then
+    echo '!!! to resume explore, set PROPERTY_SEED' && return 1
+  fi
   export PROPERTY_SEED=${PROPERTY_SEED:-$((RANDOM + 2))}
   local hint="To repeat a stage with this seed, run: PROPERTY_SEED=$PROPERTY_SEED .ci/run STAGE"
   echo "$hint"

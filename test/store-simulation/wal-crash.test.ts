@@ -6,6 +6,7 @@ import { SimulatedDisk } from './disk.ts';
 import { Process } from './process.ts';
 import type { Random } from './random.ts';
 import { World } from './world.ts';
+import { seed as firstSeed } from '../support/seeds.ts';
 
 const bootstrap = { index: 1, term: 1, membership: { voters: [1n], learners: [] } };
 
@@ -142,7 +143,7 @@ describe('the WAL after a power loss', () => {
   );
 
   it('reports only durable entries, even after a kill left a write in the page cache', () => {
-    for (let seed = 1; seed <= 100; seed++) {
+    for (let seed = firstSeed; seed < firstSeed + 100; seed++) {
       const machine = new LogMachine(seed);
       const first = machine.open();
       const entry = { index: 2, term: 1, type: 'normal', data: Buffer.from('x') } as const;

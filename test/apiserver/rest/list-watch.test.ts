@@ -4,6 +4,7 @@ import {
   type TestResponse,
   type WatchLog,
 } from '../../support/servers/rest-fixture.ts';
+import { selectSeeds } from '../../support/seeds.ts';
 
 describe('list watch', () => {
   const maps = { resource: 'configmaps' };
@@ -390,7 +391,7 @@ describe('list and watch under concurrent writes', () => {
     return new Map([...known].sort(([a = ''], [b = '']) => (a < b ? -1 : 1)));
   }
 
-  it.each([1, 2, 3, 4, 5])('see every event exactly once (seed %i)', async (seed) => {
+  it.each(selectSeeds(1, 2, 3, 4, 5))('see every event exactly once (seed %i)', async (seed) => {
     const fixture = await new RestFixture().open();
     const pick = generator(seed);
     const clients: {

@@ -28,8 +28,11 @@ export class Report {
     if (hasPanicked(real)) {
       const name = describeCase(testCase);
       assert(Number(ours.code[0]) < 500, `frontdesk also fails on ${name}: ${ours.text.join()}`);
-      this.withoutVerdict.push(`${name}: panic`);
-      return;
+      // To accept what kube-apiserver cannot store is a difference, which must be listed.
+      if (Number(ours.code[0]) >= 400) {
+        this.withoutVerdict.push(`${name}: panic`);
+        return;
+      }
     }
     const group = groupOf(testCase);
     const counts = this.#counts.get(group) ?? {};

@@ -26,7 +26,7 @@ it('any record is restored exactly, and never grows', async () => {
       expect(compressed.length).toBeLessThanOrEqual(original.length);
       expect(compressed.length + bytesSavedBy('key', compressed)).toBe(original.length);
     }),
-    { seed: 1, numRuns: 40 },
+    { numRuns: 40 },
   );
 });
 

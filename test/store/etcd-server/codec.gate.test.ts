@@ -86,7 +86,7 @@ describe('the codec', () => {
         expect(ours.encode(ours.decode(bytes) as Struct).equals(bytes)).toBe(true);
         expect(ours.decode(bytes)).toMatchObject(message);
       }),
-      { numRuns: 15, seed: 7 },
+      { numRuns: 15 },
     );
   });
 

@@ -6,6 +6,7 @@ import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
 import { EtcdProcess, etcdVersion } from '../../support/programs/etcd-process.ts';
 import { RawClient } from './raw-client.ts';
 import { runEtcd } from './running-etcd.ts';
+import { selectSeeds } from '../../support/seeds.ts';
 
 type Path = keyof Methods;
 interface Step {
@@ -255,22 +256,25 @@ async function history(client: RawClient, from: number, to: number): Promise<unk
 }
 
 describeWithEtcd('a real etcd and frontdesk', () => {
-  it.each([1, 2, 3])('respond identically to random requests (seed %i)', async (seed) => {
-    await withBoth(async (etcd, ours) => {
-      await play(seed, 500, etcd, ours);
-      const all = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };
-      const { header } = await etcd.request('etcdserverpb.KV/Put', { key: Buffer.from('last') });
-      await ours.request('etcdserverpb.KV/Put', { key: Buffer.from('last') });
-      const { compact_revision } = await etcd.request('etcdserverpb.Maintenance/HashKV', {});
-      // etcd keeps a delete at the compaction revision only from 3.4.34 on.
-      const from = Math.max(1, compact_revision + 1);
-      const now = header?.revision ?? 0;
-      expect(await history(ours, from, now)).toEqual(await history(etcd, from, now));
-      expect(plain(await ours.request('etcdserverpb.KV/Range', all))).toEqual(
-        plain(await etcd.request('etcdserverpb.KV/Range', all)),
-      );
-    });
-  });
+  it.each(selectSeeds(1, 2, 3))(
+    'respond identically to random requests (seed %i)',
+    async (seed) => {
+      await withBoth(async (etcd, ours) => {
+        await play(seed, 500, etcd, ours);
+        const all = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };
+        const { header } = await etcd.request('etcdserverpb.KV/Put', { key: Buffer.from('last') });
+        await ours.request('etcdserverpb.KV/Put', { key: Buffer.from('last') });
+        const { compact_revision } = await etcd.request('etcdserverpb.Maintenance/HashKV', {});
+        // etcd keeps a delete at the compaction revision only from 3.4.34 on.
+        const from = Math.max(1, compact_revision + 1);
+        const now = header?.revision ?? 0;
+        expect(await history(ours, from, now)).toEqual(await history(etcd, from, now));
+        expect(plain(await ours.request('etcdserverpb.KV/Range', all))).toEqual(
+          plain(await etcd.request('etcdserverpb.KV/Range', all)),
+        );
+      });
+    },
+  );
 
   (isEtcd37 ? it : it.skip)(
     'stream the same ranges',

@@ -100,7 +100,7 @@ spec:
         expect(readBack(value)).toEqual(value);
         expect(load(stringifyYaml(value))).toEqual(value);
       }),
-      { numRuns: 300, seed: 1 },
+      { numRuns: 300 },
     );
   });
 });

@@ -16,9 +16,10 @@ import {
   openMachine,
   recordCommits,
 } from '../machines.ts';
+import { selectSeeds } from '../../../support/seeds.ts';
 
 const runs = [1, 120, defaultSliceBudget].flatMap((sliceBudget, at) =>
-  [1, 2, 3, 4].map((seed) => ({ sliceBudget, seed: 10 * at + seed })),
+  selectSeeds(1, 2, 3, 4).map((seed) => ({ sliceBudget, seed: 10 * at + seed })),
 );
 
 describe('the keyspace', () => {
