@@ -42,6 +42,7 @@ const nodeOnlyFiles = [
   'cluster/server/storage-backend/shared-sans',
   'store/auth/token-option',
   'runtime/process/jose',
+  'runtime/text/constant-time-equal',
   'apiserver/kinds/validation/certificate-data',
   'apiserver/kinds/validation/key-pair',
   // The etcd API's passwords and tokens.
