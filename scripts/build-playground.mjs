@@ -54,8 +54,8 @@ async function bundle(entryPoint, format) {
   return { text: outputFiles.map(({ text }) => text).join(''), metafile };
 }
 
-/** Inside a script element, these would end it or change how its end is found. */
-const escapeScript = (/** @type {string} */ code) => code.replace(/<(?=!--|\/script)/gi, '\\x3c');
+/** Inside a script element, these would end it or change how its end is found. JSON has this escape too. */
+const escapeScript = (/** @type {string} */ code) => code.replace(/<(?=!--|\/script)/gi, '\\u003c');
 
 const escapeText = (/** @type {string} */ text) =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
@@ -76,7 +76,7 @@ async function buildPage() {
   const parts = {
     scriptHash: createHash('sha256').update(script).digest('base64'),
     style: `<style>${style.text}</style>`,
-    assets: `<script id="assets" type="application/json">${assets.replaceAll('<', '\\u003c')}</script>`,
+    assets: `<script id="assets" type="application/json">${escapeScript(assets)}</script>`,
     script: `<script type="module">${script}</script>`,
     licenses: escapeText([read('NOTICE'), read('LICENSE'), ...licenses].join('\n')),
   };
