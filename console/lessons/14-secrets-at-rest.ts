@@ -1,3 +1,4 @@
+import { encryptionAtRest } from './16-encryption-at-rest.ts';
 import {
   condition,
   encryptionIsOff,
@@ -77,8 +78,7 @@ export const secretsAtRest: Lesson = {
   ],
   recap:
     'By default, access to the store, its disks or a backup is access to every Secret. Protect backups as you protect passwords.',
-  realCluster:
-    'By default, etcd holds the plain bytes `swordfish`, without even base64. The lesson “Encryption at rest” encrypts them.',
+  realCluster: `By default, etcd holds the plain bytes \`swordfish\`, without even base64. The lesson “${encryptionAtRest.title}” encrypts them.`,
   cleanup: 'rm -f backup.db',
   abort: 'frontdesk learn stop-encryption; kubectl delete secret login --ignore-not-found',
 };

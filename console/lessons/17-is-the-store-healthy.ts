@@ -1,3 +1,4 @@
+import { aFullStore } from './15-a-full-store.ts';
 import {
   condition,
   controllersRun,
@@ -36,7 +37,7 @@ export const isTheStoreHealthy: Lesson = {
   minutes: 6,
   focus: 'raft',
   goal: 'Cause a slow disk and a lost quorum, and see which metric reports each.',
-  introduction: `Each member publishes [metrics](${links.monitoring}), numbers that a monitoring system collects. The table at the bottom of the console shows the three that are most worth an alert. The last one is the size of the database, which the lesson “A full store” explains. This lesson needs etcd’s client, \`etcdctl\`.`,
+  introduction: `Each member publishes [metrics](${links.monitoring}), numbers that a monitoring system collects. The table at the bottom of the console shows the three that are most worth an alert. The last one is the size of the database, which the lesson “${aFullStore.title}” explains. This lesson needs etcd’s client, \`etcdctl\`.`,
   needs: 'members',
   monitor: { type: 'health' },
   requires: [hasThreeMembers],

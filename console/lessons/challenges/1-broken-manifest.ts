@@ -1,3 +1,4 @@
+import { onePodOneKey } from '../2-one-pod-one-key.ts';
 import type { Challenge, ObjectRef, Requirement } from './challenge.ts';
 
 const pod: ObjectRef = { plural: 'pods', namespace: 'default', name: 'kiosk' };
@@ -29,7 +30,7 @@ const setting = (name: string, fields: Record<string, string | number>): Require
 export const brokenManifest: Challenge = {
   title: 'Repair a manifest',
   focus: 'api-server',
-  lessons: [2],
+  lessons: [onePodOneKey],
   introduction:
     'A manifest is a file that describes an object. `challenge-1.yaml` describes a Pod, but it has three mistakes, so `kubectl apply -f challenge-1.yaml` fails. You can edit the file with `nano` or `vi`.',
   goal: 'Create the Pod `kiosk` with every setting that the file was meant to have.',

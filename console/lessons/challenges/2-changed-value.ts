@@ -1,3 +1,5 @@
+import { onePodOneKey } from '../2-one-pod-one-key.ts';
+import { revisionsAndConflicts } from '../3-revisions-and-conflicts.ts';
 import { configMap, type Challenge } from './challenge.ts';
 
 const object = configMap('checkout');
@@ -5,7 +7,7 @@ const object = configMap('checkout');
 export const changedValue: Challenge = {
   title: 'Undo another client’s change',
   focus: 'store',
-  lessons: [2, 3],
+  lessons: [onePodOneKey, revisionsAndConflicts],
   introduction:
     'Payments have failed since `timeout` in the ConfigMap `checkout` became 1. Several clients write to that object. The API server records each under a name, its field manager.',
   goal: 'Give `timeout` the value that it had just before, and keep all other changes. Label the ConfigMap `changed-by=NAME`, with the field manager that set it to 1.',

@@ -1,3 +1,4 @@
+import { revisionsAndConflicts } from '../3-revisions-and-conflicts.ts';
 import { configMap, type Challenge, type Counter } from './challenge.ts';
 
 const object = configMap('tickets');
@@ -16,7 +17,7 @@ data:
 export const concurrentUpdate: Challenge = {
   title: 'Update an object that keeps changing',
   focus: 'store',
-  lessons: [3],
+  lessons: [revisionsAndConflicts],
   introduction:
     'Another client counts each sale in the ConfigMap `tickets`. You saved a copy and raised its price, but `kubectl replace -f challenge-3.yaml` fails. The setup command plays that client, so leave it running in a second terminal.',
   goal: 'Set `price` to 25 without losing a sale.',

@@ -1,3 +1,4 @@
+import { watchAndCompaction } from '../6-watch-and-compaction.ts';
 import { configMap, type Challenge } from './challenge.ts';
 
 const namespace = 'menu';
@@ -7,7 +8,7 @@ const collection = `/api/v1/namespaces/${namespace}/configmaps`;
 export const compactedWatch: Challenge = {
   title: 'Bring a watcher up to date',
   focus: 'store',
-  lessons: [4],
+  lessons: [watchAndCompaction],
   introduction: `A watcher tracks the dishes, which are the ConfigMaps in the namespace \`menu\` whose names start with \`dish-\`. It went offline, and you take its place. The ConfigMap \`watcher\`, in the namespace \`default\`, has the \`dishes\` that it knew, and the \`url\` at which it would resume with \`kubectl get --raw\`. The flag \`-n menu\` selects the namespace.`,
   goal: 'Set `dishes` to the current names, separated by spaces, and open a watch on all ConfigMaps in `menu` that does not fail.',
   setup: [

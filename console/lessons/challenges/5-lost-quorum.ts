@@ -1,3 +1,5 @@
+import { replicationAndQuorum } from '../9-replication-and-quorum.ts';
+import { partitionedLeader } from '../12-partitioned-leader.ts';
 import { configMap, type Challenge } from './challenge.ts';
 
 const object = configMap('back-online');
@@ -5,7 +7,7 @@ const object = configMap('back-online');
 export const lostQuorum: Challenge = {
   title: 'Make writes work again',
   focus: 'raft',
-  lessons: [5, 11],
+  lessons: [replicationAndQuorum, partitionedLeader],
   introduction:
     'One member’s machine has crashed, and its replacement arrives next week. The cluster should tolerate that, yet every write fails. `frontdesk learn heal MEMBER` repairs a single member, and an election then takes a few seconds. The console shows their messages. Before you leave this challenge, repair all with `frontdesk learn heal`.',
   goal: 'Find out why writes fail, and create the ConfigMap `back-online` without restarting the crashed member.',

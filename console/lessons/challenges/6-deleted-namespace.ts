@@ -1,3 +1,5 @@
+import { revisionsAndConflicts } from '../3-revisions-and-conflicts.ts';
+import { backupAndRestore } from '../13-backup-and-restore.ts';
 import { configMap, type Challenge, type ObjectRef } from './challenge.ts';
 
 const billing: ObjectRef = { plural: 'namespaces', name: 'billing' };
@@ -7,7 +9,7 @@ const orders = configMap('orders');
 export const deletedNamespace: Challenge = {
   title: 'Recover a deleted namespace',
   focus: 'store',
-  lessons: [3, 7],
+  lessons: [revisionsAndConflicts, backupAndRestore],
   introduction:
     'The namespace `billing` was deleted this week, with its ConfigMap `invoices`, and the history has been compacted. `ls` shows three nightly backups. The ConfigMap `orders`, in the namespace `default`, is newer than all of them. The flag `-n billing` selects the namespace.',
   goal: 'Bring back `billing` with its latest invoices, and still have `orders` at the end.',

@@ -1,3 +1,5 @@
+import { leaderElection } from '../10-leader-election.ts';
+import { partitionedLeader } from '../12-partitioned-leader.ts';
 import { configMap, type Challenge } from './challenge.ts';
 
 const object = configMap('which-side');
@@ -5,7 +7,7 @@ const object = configMap('which-side');
 export const leaderInMinority: Challenge = {
   title: 'Leave the leader in a minority',
   focus: 'raft',
-  lessons: [6, 11],
+  lessons: [leaderElection, partitionedLeader],
   members: 5,
   introduction:
     'This cluster has five members, as with `frontdesk learn --members 5`. `frontdesk learn partition-at-write MEMBER...` separates some members from the others just as your next write reaches the leader, and `frontdesk learn heal` joins them again.',

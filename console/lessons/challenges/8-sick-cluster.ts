@@ -1,3 +1,5 @@
+import { aFullStore } from '../15-a-full-store.ts';
+import { isTheStoreHealthy } from '../17-is-the-store-healthy.ts';
 import { configMap, type Challenge } from './challenge.ts';
 
 const [archive, allClear] = [configMap('archive'), configMap('all-clear')];
@@ -5,7 +7,7 @@ const [archive, allClear] = [configMap('archive'), configMap('all-clear')];
 export const sickCluster: Challenge = {
   title: 'Diagnose a sick cluster',
   focus: 'raft',
-  lessons: [15, 17],
+  lessons: [aFullStore, isTheStoreHealthy],
   introduction:
     'Users report that they can read objects, but not create any. More than one thing is wrong. `frontdesk learn heal MEMBER` repairs one member’s machine and network. Without a name, it would also raise the quota.',
   goal: 'Make every member healthy, and create the ConfigMap `all-clear`. Keep the quota and the ConfigMap `archive`.',

@@ -7,8 +7,8 @@ export interface Challenge extends Pick<
   Lesson,
   'title' | 'focus' | 'goal' | 'introduction' | 'recap' | 'monitor'
 > {
-  /** The numbers of the lessons that teach what the challenge needs. */
-  readonly lessons: readonly number[];
+  /** The lessons that teach what the challenge needs. */
+  readonly lessons: readonly Lesson[];
   /** The size of the cluster that the challenge needs. The default is three members. */
   readonly members?: 5;
   /** `frontdesk learn challenge` runs these in order. Running them again resets the challenge. */

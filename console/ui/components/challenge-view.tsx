@@ -7,7 +7,6 @@ import type { LessonsState } from '../state/lessons.tsx';
 import { server } from '../state/server-connection.tsx';
 import { LessonCommand } from './lesson-command.tsx';
 import { markdown, withInlineCode } from './lesson-step.tsx';
-import { lessons as allLessons } from '../../lessons/lessons.ts';
 
 interface ChallengeProps {
   readonly lessons: LessonsState;
@@ -22,7 +21,7 @@ type Feedback =
   | { readonly type: 'error'; readonly message: string };
 
 const describeLessons = ({ lessons }: Challenge): string =>
-  lessons.map((number) => `“${allLessons[number - 1]?.title ?? ''}”`).join(' and ');
+  lessons.map(({ title }) => `“${title}”`).join(' and ');
 
 async function requestCheck(number: number): Promise<Feedback> {
   const response = await server.fetch(`challenge?number=${number}`).catch(() => undefined);

@@ -1,3 +1,4 @@
+import { challenges } from '../../../console/lessons/challenges/challenges.ts';
 import { findLinkedLesson, lessonFragment, lessons } from '../../../console/lessons/lessons.ts';
 import { joinCommands, listSetUpCommands } from '../../../console/lessons/set-up.ts';
 
@@ -11,6 +12,15 @@ it('a link opens the lesson with its title, or else the one with its number in t
   expect(findLinkedLesson('4')?.title).toBe('What apply stores');
   expect(findLinkedLesson('13-what-apply-stores')?.title).toBe('What apply stores');
   expect(['', '0', '19', '5-none'].filter(findLinkedLesson)).toEqual([]);
+});
+
+it('challenges 4 to 7 build on the lessons about their subjects', () => {
+  expect(challenges.slice(3, 7).map((it) => it.lessons.map(({ title }) => title))).toEqual([
+    ['Watch and compaction'],
+    ['Raft: replication and quorum', 'A leader that is cut off'],
+    ['Revisions and conflicts', 'Backup and restore'],
+    ['Leader election', 'A leader that is cut off'],
+  ]);
 });
 
 it('no command of a lesson is longer than 100 characters', () => {
