@@ -87,7 +87,7 @@ const overview = [
     `${subject}:`,
     group.map((lesson) => `- ${linkTo(lesson)}`).join('\n'),
   ]),
-  'The console has the same lessons under *Lessons*, where it detects most steps. Confirm the others with *I have typed it*; the playground recognizes their commands. If the cluster is not as a step needs it, the page says what differs. *Set this step up* then cleans up and repeats the earlier steps, and *Skip* runs the step without its explanation. The [glossary](glossary.md) defines the terms that the lessons introduce.',
+  'The console has the same lessons under *Lessons*, where it detects most steps. Confirm the others with *I have typed it*; the playground recognizes their commands. If the cluster is not as a step needs it, the page says what differs. *Set this step up* then cleans up and repeats the earlier steps, and *Skip* runs the step without its explanation. A lesson counts as done if you skip fewer than half of its steps. The [glossary](glossary.md) defines the terms that the lessons introduce.',
   '## Challenges',
   'A challenge sets up a situation and states a goal, and you choose the commands. Open one under *Lessons*, or append `#challenge=NUMBER` to the address of the console or the playground. The page has hints and a solution.',
   challenges.map(({ title }, i) => `${i + 1}. ${title}: \`#challenge=${i + 1}\``).join('\n'),

@@ -98,6 +98,13 @@ export class ClusterState {
     return this.members.every(({ name }) => this.#membersWithLeader.has(name));
   }
 
+  /** True if a member is starting, and all others are running or starting too. */
+  get isStarting(): boolean {
+    const states = new Set([...this.#states.values()].map(({ state }) => state));
+    states.delete('running');
+    return states.size === 1 && states.has('starting');
+  }
+
   /** False if the latest leader has stepped down, and no other has been elected yet. */
   get isLeaderActive(): boolean {
     return this.#membersWithLeader.has(this.leader.name);

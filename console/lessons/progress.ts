@@ -4,7 +4,14 @@ import type { Time } from '../events.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { hasFaults } from './conditions.ts';
 import type { Lesson, LessonEvent, LessonStep } from './lesson.ts';
+import { isTyped } from './results.ts';
 import { listSetUpCommands, type ShellCommand } from './set-up.ts';
+import { isSameCommand, isSimilarCommand } from './typed-commands.ts';
+
+/** The events of a command that has ended arrive within this time. */
+export const eventsDelayMs = 1000;
+/** The slowest results take about this long, apart from the start of a member, which has no limit. */
+export const resultDelayMs = 15_000;
 
 /** The serializable state of a lesson in progress. */
 export interface LessonPosition {
@@ -26,6 +33,7 @@ export class LessonProgress {
   differences: readonly string[] = [];
   /** Each event with which the result may have begun, and the number of observations made since. */
   #beginnings: { readonly first: LessonEvent; seen: number }[] = [];
+  #isClusterStarting = false;
 
   /** The caller must call `check` before it passes the first event. */
   constructor(lesson: Lesson, position: LessonPosition) {
@@ -41,6 +49,34 @@ export class LessonProgress {
   /** True if a part of the result has been seen. The command itself then changes the cluster. */
   get isUnderway(): boolean {
     return this.#beginnings.length > 0;
+  }
+
+  /** True while the members that the step's own command has started are not yet running. */
+  get isWaitingForMembers(): boolean {
+    return this.isUnderway && this.#isClusterStarting;
+  }
+
+  /** True at the end of the lesson, if the learner has done more steps than were skipped. */
+  get isCompleted(): boolean {
+    return this.step === undefined && this.position.skipped.length < this.lesson.steps.length / 2;
+  }
+
+  /** Waits after the end of the step's command. Resolves to false if the step is still not done. */
+  async waitForResult(delay: (ms: number) => Promise<void>): Promise<boolean> {
+    const { position } = this;
+    await delay(2 * eventsDelayMs);
+    if (this.isUnderway) await delay(resultDelayMs);
+    while (this.#isClusterStarting && this.position === position) await delay(resultDelayMs);
+    return this.position !== position;
+  }
+
+  /** True if only the learner can tell whether this line does what the step's command does. */
+  needsConfirmation(line: string): boolean {
+    const { step, lesson, position } = this;
+    if (step === undefined || !isTyped(step) || position.setUp !== undefined) return false;
+    // The command of the previous step can end after its result has been seen.
+    const isKnown = lesson.steps.some(({ command }) => isSameCommand(line, command));
+    return !isKnown && isSimilarCommand(line, step.command);
   }
 
   /** @param cluster The state after the event. */
@@ -72,6 +108,7 @@ export class LessonProgress {
       ? [hasFaults(...faults), ...(lesson.requires ?? []), ...(step.requires ?? [])]
       : [];
     this.differences = conditions.flatMap((condition) => condition(cluster));
+    this.#isClusterStarting = cluster.isStarting;
   }
 
   get setUpCommands(): readonly ShellCommand[] {

@@ -31,31 +31,6 @@ export const typedAndFailed: Observation = ({ event }) =>
 export const isTyped = ({ result }: LessonStep): boolean =>
   result.includes(typed) || result.includes(typedAndFailed);
 
-/** Gives the usual spellings of a command one form, which serves only for comparison. */
-function normalize(line: string): string {
-  // The lookbehind rules out the end of a longer word, a path or a flag, such as `-k`.
-  const kubectlAliases = /(?<![\w./-])(?:k|frontdesk) /g;
-  const configMapNames = / (?:cm|configmaps?)[ /]/g;
-  const kubectlOutputFlag = / (?:-o|--output)[ =]?/g;
-  const etcdctlOutputFlag = / (?:-w|--write-out)[ =]?/g;
-  const separatorsAndQuotes = /[\s='"]/g;
-  return line
-    .replace(kubectlAliases, 'kubectl ')
-    .replace(configMapNames, ' configmap ')
-    .replace(kubectlOutputFlag, ' -o ')
-    .replace(etcdctlOutputFlag, ' -w ')
-    .replace(separatorsAndQuotes, '');
-}
-
-/**
- * Whether a typed line is a step's command. For example, `k get cm/a -oyaml` is
- * `kubectl get configmap a -o yaml`. The line may leave out a last part that only prints.
- */
-export function isSameCommand(line: string, command: string): boolean {
-  const withoutPrinting = command.replace(/(?: &&|;) (?:grep|echo) .*/, '');
-  return [command, withoutPrinting].map(normalize).includes(normalize(line));
-}
-
 type RequestFilter = (request: SeenRequest) => boolean;
 
 /**

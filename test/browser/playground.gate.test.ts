@@ -129,4 +129,14 @@ describeWithBrowser('the playground', (executablePath) => {
     await ui.expectOutput('backup.db does not exist');
     await ui.page.getByText('ended without the expected result').waitFor();
   });
+
+  it('asks about a command that resembles that of the step', async () => {
+    await ui.page.evaluate(() => (location.hash = 'lesson=17'));
+    await ui.page.getByText('step 1 of').waitFor();
+    await ui.type('etcdctl endpoint status --cluster');
+    await ui.page.getByText('Your command differs').waitFor();
+    await ui.screenshot('similar-command');
+    await ui.button('I have typed it').click();
+    expect(await ui.page.locator('#lessons .done').innerText()).toMatch(/^✓ etcdctl endpoint/);
+  });
 });

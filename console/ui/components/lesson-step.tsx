@@ -27,6 +27,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
     return <RunningStep app={app} lessons={lessons} step={step} />;
   const choice = lessons.current.value?.choice;
   const isAsking = prediction !== undefined && choice === undefined;
+  const isConfirmable = isEmbedded ? lessons.needsConfirmation : isTyped(step) && !isAsking;
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
   const showsCommand = canKill || !command.startsWith('frontdesk learn');
@@ -49,11 +50,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
           {...(!isTyped(step) && { onRun: () => embedder.value?.showConsole() })}
         />
       )}
-      {lessons.lacksResult && (
-        <p>
-          <b>The command has ended without the expected result.</b> Set the step up, and try again.
-        </p>
-      )}
+      <CommandFeedback lessons={lessons} />
       {control && !mayControl && (
         <p class="error">
           This console is read-only. To enable its controls, start the server with
@@ -66,7 +63,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
             Run it from here
           </button>
         )}
-        {isTyped(step) && !isEmbedded && !isAsking && (
+        {isConfirmable && (
           <button type="button" onClick={lessons.confirmTyped}>
             I have typed it
           </button>
@@ -76,6 +73,22 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
     </section>
   );
 }
+
+/** Says why a command that has ended has not completed the step. */
+const CommandFeedback = ({ lessons }: Pick<CurrentStepProps, 'lessons'>) => (
+  <>
+    {lessons.lacksResult && (
+      <p>
+        <b>The command has ended without the expected result.</b> Set the step up, and try again.
+      </p>
+    )}
+    {lessons.needsConfirmation && (
+      <p>
+        <b>Your command differs from this one.</b> If it does the same, confirm that.
+      </p>
+    )}
+  </>
+);
 
 const StepButtons = ({ lessons }: Pick<CurrentStepProps, 'lessons'>) => (
   <>

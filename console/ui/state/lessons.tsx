@@ -5,10 +5,15 @@ import type { Challenge } from '../../lessons/challenges/challenge.ts';
 import { challenges } from '../../lessons/challenges/challenges.ts';
 import { fillVariables, type LessonEvent } from '../../lessons/lesson.ts';
 import { lessons } from '../../lessons/lessons.ts';
-import { LessonProgress, type LessonPosition } from '../../lessons/progress.ts';
+import {
+  eventsDelayMs,
+  LessonProgress,
+  resultDelayMs,
+  type LessonPosition,
+} from '../../lessons/progress.ts';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.ts';
 import { ClusterState } from '../../lessons/cluster-state.ts';
-import { isSameCommand } from '../../lessons/results.ts';
+import { isSameCommand } from '../../lessons/typed-commands.ts';
 import { startUpSeconds } from '../../lessons/set-up.ts';
 import type { ConsoleEvent, Time } from '../../events.ts';
 import type { Hello, ListedKey } from '../../api-types.ts';
@@ -33,10 +38,6 @@ interface UnrevealedStep {
 
 /** A write is reported as held before its entry has reached the disks, which the text describes. */
 const heldRevealDelayMs = 500;
-/** The events of a command that has ended arrive within this time. */
-const eventsDelayMs = 1000;
-/** The slowest results, such as the restart of two members, take about this long. */
-const resultDelayMs = 15_000;
 const drawerWidth = 380;
 /** The minimum page width next to the drawer. In a narrower window, the drawer covers the page. */
 const minPageWidth = 760;
@@ -58,6 +59,8 @@ export class LessonsState {
   readonly differences = signal('');
   /** The latest position at which the step's own command has ended without its result. */
   readonly #missedPosition = signal<LessonPosition | undefined>(undefined);
+  /** The latest position at which a line has only resembled the step's command. */
+  readonly #unconfirmedPosition = signal<LessonPosition | undefined>(undefined);
   /** If set, the commands are shown with `frontdesk` in place of `kubectl`. */
   readonly lacksKubectl = signal(loadLessons().lacksKubectl === true);
   /** The lesson that the learner has left for the list. It can be resumed until another one opens. */
@@ -165,7 +168,8 @@ export class LessonsState {
 
   /** Hides a difference as soon as it has ended, but shows a new one only after the delay. */
   #showDifferences(delayMs: number): void {
-    const text = this.#isReplaying ? '' : (this.#progress?.differences.join(' ') ?? '');
+    const isTransient = this.#isReplaying || this.#progress?.isWaitingForMembers === true;
+    const text = isTransient ? '' : (this.#progress?.differences.join(' ') ?? '');
     if (delayMs > 0 && text === this.#pendingDifferences?.text) return;
     window.clearTimeout(this.#pendingDifferences?.timer);
     this.differences.value = delayMs === 0 ? text : '';
@@ -300,6 +304,7 @@ export class LessonsState {
     const progress = this.#progress;
     if (progress?.step === undefined) return;
     const { command, keepsRunning } = progress.step;
+    if (progress.needsConfirmation(line)) this.#unconfirmedPosition.value = progress.position;
     const isOwn = isSameCommand(line, command);
     if (keepsRunning !== true && (isOwn || isSameCommand(line, this.commandLine(command))))
       void this.#noteMissingResult(progress);
@@ -308,15 +313,18 @@ export class LessonsState {
 
   async #noteMissingResult(progress: LessonProgress): Promise<void> {
     const { position } = progress;
-    await delay(2 * eventsDelayMs);
-    if (progress.isUnderway) await delay(resultDelayMs);
-    if (progress.position === position) this.#missedPosition.value = position;
+    if (!(await progress.waitForResult(delay))) this.#missedPosition.value = position;
   }
 
   /** No precondition covers the files and variables of a terminal, which can make a command fail. */
   get lacksResult(): boolean {
     const missed = this.#missedPosition.value;
     return missed !== undefined && missed === this.#progress?.position;
+  }
+
+  get needsConfirmation(): boolean {
+    const unconfirmed = this.#unconfirmedPosition.value;
+    return unconfirmed !== undefined && unconfirmed === this.#progress?.position;
   }
 
   #update(changes: Partial<OpenLesson>): void {
@@ -337,7 +345,7 @@ export class LessonsState {
     };
     saveTab({ open, cluster: this.#cluster });
     const tracked = this.#progress;
-    if (tracked && tracked.step === undefined) this.markSolved(tracked.lesson);
+    if (tracked?.isCompleted === true) this.markSolved(tracked.lesson);
     else this.#mergeSaved();
   }
 

@@ -1,6 +1,8 @@
 import type { ConsoleEvent } from '../../../console/events.ts';
+import { leaderElection } from '../../../console/lessons/10-leader-election.ts';
 import { fillVariables } from '../../../console/lessons/lesson.ts';
 import { lessons } from '../../../console/lessons/lessons.ts';
+import { LessonProgress } from '../../../console/lessons/progress.ts';
 import { LessonFollower } from './lesson-follower.ts';
 
 const key = '/registry/configmaps/default/notes';
@@ -121,4 +123,64 @@ it.each([
   }
   request(pod);
   expect(step()).toBe(next);
+});
+
+it.each([
+  [0, true],
+  [1, true],
+  [2, false],
+  [3, false],
+])('a lesson of three steps that ends with %i skipped is completed: %s', (count, isCompleted) => {
+  const skipped = [0, 1, 2].slice(0, count);
+  const progress = new LessonProgress(leaderElection, { step: 3, skipped, since: 0 });
+  expect([progress.step, progress.isCompleted]).toEqual([undefined, isCompleted]);
+});
+
+it.each([
+  ['etcdctl endpoint status --cluster -w json', true],
+  ['etcdctl endpoint status -w table --cluster', false],
+  ['kubectl get pods', false],
+])('at the first step of lesson 17, "%s" needs a confirmation: %s', (line, needsConfirmation) => {
+  expect(open(17, 1).follower.progress.needsConfirmation(line)).toBe(needsConfirmation);
+});
+
+describe('after the command that starts the new member of lesson 18', () => {
+  /** The member starts for a minute, and then reaches the state. */
+  async function waitForStart(state: 'running' | 'down'): Promise<boolean> {
+    const { follower, emit } = open(18, 6);
+    const member = 'member-3';
+    const list = (hasStarted: boolean) =>
+      emit({ type: 'membership', members: [{ name: member, isLearner: true, hasStarted }] });
+    list(false);
+    emit({ type: 'state', member, state: 'starting' });
+    let elapsedMs = 0;
+    return follower.progress.waitForResult(async (ms) => {
+      elapsedMs += ms;
+      if (elapsedMs < 60_000) return;
+      list(state === 'running');
+      emit({ type: 'state', member, state });
+      expect(follower.progress.position.step).toBe(state === 'running' ? 6 : 5);
+    });
+  }
+
+  it('a slow start is not a missing result', async () => {
+    expect(await waitForStart('running')).toBe(true);
+  });
+
+  it('a failed start is a missing result', async () => {
+    expect(await waitForStart('down')).toBe(false);
+  });
+});
+
+it('a step waits for the members that it has started, unless another member is down', () => {
+  const { follower, emit } = open(10, 3);
+  emit({
+    type: 'membership',
+    members: [1, 2, 3].map((n) => ({ name: `member-${n}`, hasStarted: true })),
+  });
+  emit({ type: 'state', state: 'down' });
+  emit({ type: 'state', state: 'starting' });
+  expect(follower.progress.isWaitingForMembers).toBe(true);
+  emit({ type: 'state', member: 'member-2', state: 'down' });
+  expect(follower.progress.isWaitingForMembers).toBe(false);
 });
