@@ -21,6 +21,7 @@ import { didYouMean } from '../../runtime/text/suggest.ts';
 import { defaultEndpoint } from '../cluster/etcd-protocol.ts';
 import { adminKubeconfigPath, adviseOnEtcdPod } from './etcd-pod.ts';
 import type { Files } from './files.ts';
+import { replaceGoTemplate } from './go-template.ts';
 import { readAll } from './pipe.ts';
 import { requireStdin, type ProgramContext } from './program.ts';
 import type { EditText, HttpRequest, ShellHost } from './types.ts';
@@ -32,6 +33,8 @@ const liveConfig: ClientConfig = { cluster: { server: serverUrl }, user: {}, nam
 const clientCommandNames = [...Object.keys(clientCommands), 'learn', 'snapshot save', 'version'];
 
 const controllersAdvice = 'To start the controllers, type: frontdesk learn start-controllers';
+const imageNote =
+  'Note: no image is pulled here, so even a missing one starts. To make the pull fail, use kubectl edit to give the Pod template the annotation frontdesk.test/behavior: image-pull-error\n';
 const draftFile = 'edited.yaml';
 
 /** Matches a request that changes a workload, which has no effect until a controller acts on it. */
@@ -39,6 +42,11 @@ const changesWorkload = ({ method, path }: HttpRequest): boolean =>
   ['POST', 'PUT', 'PATCH'].includes(method) &&
   /^\/apis\/(?:apps|batch)\//.test(path) &&
   !path.includes('dryRun=');
+
+function setsImage(argv: readonly string[]): boolean {
+  const [name, args] = splitCommand(argv);
+  return name === 'set' && args.includes('image');
+}
 
 export class ClientProgram {
   readonly #cluster: ShellHost;
@@ -62,6 +70,7 @@ export class ClientProgram {
       const exitCode = await this.#dispatch(argv, host, context);
       if (accepted.some(changesWorkload) && !(await this.#cluster.areControllersRunning()))
         host.stderr(`Note: no Pods change yet. ${controllersAdvice}\n`);
+      if (accepted.some(changesWorkload) && setsImage(argv)) host.stderr(imageNote);
       host.stderr(adviseOnEtcdPod(argv, exitCode));
       return exitCode;
     } catch (error) {
@@ -101,6 +110,7 @@ export class ClientProgram {
         },
         saveSnapshot: (file) => this.#saveSnapshot(file, context),
       });
+    if (name === 'get') return (await findCommand(name).load())(replaceGoTemplate(args), host);
     if (name !== 'snapshot') return (await findCommand(name).load())(args, host);
     const [subcommand, file, extra] = args;
     if (subcommand !== 'save' || file === undefined || extra !== undefined)
@@ -231,7 +241,6 @@ const alternatives: readonly (readonly [pattern: RegExp, advice: string])[] = [
     "it needs the real kubectl and real containers, and the playground's Pods are simulated",
   ],
   [/^config use(?:-context)?\b/, 'skip this step, because there is only one cluster'],
-  [/template.*\.nodePort/, "use jsonpath here, as in -o jsonpath='{.spec.ports[0].nodePort}'"],
   [/go-template|--template/, "use jsonpath here, as in -o jsonpath='{.items[*].metadata.name}'"],
   [/^rollout\b.* (?:pause|resume)\b/, 'set spec.paused with kubectl edit or kubectl patch here'],
   [/^set\b(?!.* image\b)/, 'use kubectl edit here'],

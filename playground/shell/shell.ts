@@ -1,8 +1,10 @@
 // The playground's shell: the files and commands that its terminals and its editor share.
 import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.ts';
 import { plainScreen, type Screen } from '../../cli/output/screen.ts';
+import { ServerError } from '../../client/api-client.ts';
 import { describeFailure } from '../../client/describe-failure.ts';
-import { diagnosticsOf } from '../../client/manifests/diagnosed-error.ts';
+import { DiagnosedError, diagnosticsOf } from '../../client/manifests/diagnosed-error.ts';
+import { UnknownKindError } from '../../client/rest-mapper.ts';
 import { toProblem } from './find-mistakes.ts';
 import { wrap } from '../../cluster/flags/parser/help.ts';
 import { systemClock, type Clock } from '../../runtime/time/clock.ts';
@@ -40,6 +42,21 @@ const helpLines = [
 /** Breaks the lines between words. The terminal would break them inside words. */
 const wrapLines = (lines: readonly string[], { columns }: Screen): string =>
   `${lines.map((line) => wrap(line, columns - 2).join('\n  ')).join('\n')}\n`;
+
+/** The responses with which the server refuses an object. Others, such as a timeout, are its own. */
+const rejectionCodes = [400, 403, 404, 409, 413, 422];
+
+const isRejection = (error: unknown): boolean =>
+  error instanceof UnknownKindError ||
+  (error instanceof ServerError && rejectionCodes.includes(error.code));
+
+/** The client adds the object's position to any error, but only a mistake in the text has a line. */
+function describeUndiagnosed(problem: unknown): Pick<Problem, 'message' | 'line'> {
+  const cause = problem instanceof DiagnosedError ? problem.cause : undefined;
+  const error = cause === undefined || isRejection(cause) ? problem : cause;
+  const line = error instanceof ManifestError ? error.line : undefined;
+  return { message: describeFailure(error).line, line };
+}
 
 export class Shell {
   readonly #files = new Files();
@@ -101,10 +118,9 @@ export class Shell {
   async #apply(text: string, context: TerminalContext): Promise<ApplyResult> {
     const problems: Problem[] = [];
     const onProblem = (severity: Problem['severity'], problem: unknown): void => {
-      const line = problem instanceof ManifestError ? problem.line : undefined;
       const diagnostics = diagnosticsOf(problem);
       if (diagnostics.length > 0) problems.push(...diagnostics.map(toProblem));
-      else problems.push({ severity, message: describeFailure(problem).line, line });
+      else problems.push({ severity, ...describeUndiagnosed(problem) });
     };
     try {
       if (Buffer.byteLength(text) > maxManifestBytes)

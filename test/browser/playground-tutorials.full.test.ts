@@ -49,8 +49,10 @@ describeWithBrowser('tutorials in the playground', (executablePath) => {
       ['kubectl rollout status deployments/app --timeout=4s', /learn start-controllers/],
       ['frontdesk learn start-controllers; k rollout status deployments/app', /successfully/],
       ['kubectl proxy', /needs the real kubectl/],
-      ["kubectl get pods -o go-template --template '{{.items}}'", /use jsonpath/],
-      [`export POD_NAME="$(k get pods -o jsonpath='{.items[0].metadata.name}')"`, /^end of/],
+      [
+        `export POD_NAME="$(kubectl get pods -o go-template --template '{{range .items}}{{.metadata.name}}{{"\\n"}}{{end}}')"`,
+        /^end of/,
+      ],
       ['kubectl describe pods | grep -i image:', /image: example.com\/app:v1/],
       ['kubectl logs "$POD_NAME"', /this container is simulated/],
       ['kubectl exec -ti $POD_NAME -- bash', /Pods are simulated/],
@@ -58,7 +60,10 @@ describeWithBrowser('tutorials in the playground', (executablePath) => {
       ['kubectl describe services/app | grep -i port', /nodePort: 3\d{4}/],
       ['kubectl label pods "$POD_NAME" version=v1; k describe pods $POD_NAME | head', /version=v1/],
       ['kubectl scale deployments/app --replicas=2; kubectl get rs', /scaled/],
-      ['kubectl set image deployments/app app=example.com/app:v2', /image updated/],
+      [
+        'kubectl set image deployments/app app=example.com/app:v2',
+        /image updated.*image-pull-error/,
+      ],
       ['kubectl rollout status deployments/app', /successfully rolled out/],
       ['kubectl describe deployments/app --show-events=false', /Owns:.*ReplicaSet.*Pod/],
     ]);

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { HttpTransport } from '../../../client/transport/http-transport.ts';
 import { readClientConfig } from '../../../client/transport/kubeconfig-loader.ts';
 import { lessons } from '../../../console/lessons/lessons.ts';
@@ -189,8 +190,24 @@ describe('the commands', () => {
     ['kubectl exec -ti a -- bash', 2, /no command "exec"; it needs the real kubectl and real cont/],
     ['kubectl rollout pause deploy/a', 2, /"rollout pause"; set spec.paused with kubectl edit/],
     ['kubectl set resources deploy/a', 2, /"set resources"; use kubectl edit/],
-    ['kubectl get pods -o go-template --template a', 2, /use jsonpath here/],
-    ["k get svc/a -o go-template='{{(index .spec.ports 0).nodePort}}'", 2, /ports\[0\]\.nodePort/],
+    ["kubectl get pods -o go-template --template '{{len .items}}'", 2, /use jsonpath here/],
+    ["kubectl get pods -o go-template='{.kind}'", 2, /use jsonpath here/],
+    [
+      `k run a --image=a; export POD_NAME="$(kubectl get pods -o go-template --template '{{range .items}}{{.metadata.name}}{{"\\n"}}{{end}}')"; echo "<$POD_NAME>"`,
+      0,
+      /\n<a>\n$/,
+    ],
+    ["k get svc/kubernetes -o go-template='{{(index .spec.ports 0).port}}'", 0, /^443\n$/],
+    [
+      "k get svc kubernetes --template='ip {{ index .spec.clusterIPs 0 }}' -n default",
+      0,
+      /^ip 10\./,
+    ],
+    [
+      'k create deploy a --image=a; k set image deploy/a a=a:v10',
+      0,
+      /updated\n[^]*: image-pull-error\n$/,
+    ],
     ['kubectl get pods --show-kind', 2, /unknown flag: --show-kind; this needs the real kubectl/],
     ['kubectl apply -k base', 2, /no kustomize; use -f/],
     ['kubectl -n kube-system exec etcd-node -- sh -c "A=1 echo a"', 0, /no etcd Pod.*\na\n$/],
@@ -351,5 +368,28 @@ describe('apply', () => {
       { severity: 'error', line, message: expect.stringContaining(message) },
     ]);
     expect(exitCode).not.toBe(0);
+  });
+
+  it.each([
+    [504, 'request timed out', undefined],
+    [503, 'the store has no leader', undefined],
+    [429, 'too many requests', undefined],
+    [undefined, 'the connection to member-1 was lost', undefined],
+    [403, 'exceeded quota', 1],
+  ])('gives the failure %s, "%s", the line %s', async (code, message, line) => {
+    const send = transport.request.bind(transport);
+    const spy = jest.spyOn(transport, 'request').mockImplementation(async (request) => {
+      const response = await send({ ...request, method: 'GET', body: undefined });
+      if (request.method === 'GET') return response;
+      await Array.fromAsync(response.body);
+      if (code === undefined) throw new Error(message);
+      const status = JSON.stringify({ kind: 'Status', status: 'Failure', code, message });
+      return { ...response, code, body: Readable.from([Buffer.from(status)]) };
+    });
+    onTestFinished(() => spy.mockRestore());
+    const { problems } = await shell.apply(manifest);
+    const position = line === undefined ? '^(?:error from server: )?' : '^manifest.yaml.*';
+    const text = expect.stringMatching(position + message);
+    expect(problems).toEqual([{ severity: 'error', line, message: text }]);
   });
 });
