@@ -1,7 +1,9 @@
 // The Raft lab in the playground. console.gate.test.ts checks how the console loads it.
 import { figure8 } from '../../console/lab/experiments/figure-8.ts';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
+import { until } from '../support/until.ts';
 import { it } from './console-page.ts';
+import { findHidden } from './layout-faults.ts';
 import { usePlayground } from './playground-page.ts';
 
 describeWithBrowser('the Raft lab', (executablePath) => {
@@ -56,6 +58,18 @@ describeWithBrowser('the Raft lab', (executablePath) => {
     await ui.screenshot('lab');
   });
 
+  it('keeps the header, the caption and the alert in view at the end of a step on a phone', async () => {
+    const size = ui.page.viewportSize();
+    await ui.page.setViewportSize({ width: 390, height: 664 });
+    await press('u');
+    await press('n');
+    const parts = lab().locator('header button, .lab-caption, [role=alert], .lab-script p');
+    // The lab scrolls after it has drawn the step.
+    await until(async () => (await parts.evaluateAll(findHidden)).length === 0);
+    expect(await parts.allInnerTexts()).toContainEqual(expect.stringMatching(/write is lost/));
+    await ui.page.setViewportSize(size);
+  });
+
   it('leaves the script by keyboard, and restores that state from the address', async () => {
     await press('u');
     await tabTo('Drop');
@@ -65,6 +79,7 @@ describeWithBrowser('the Raft lab', (executablePath) => {
     await ui.page.waitForURL(/commands=drop\+m\d+\.deliver\+m\d+$/);
     const text = await lab().innerText();
     expect(text).toContain('You are 2 commands away');
+    expect(text).not.toContain(figure8.steps[13].action);
     await ui.open(new URL(ui.page.url()).hash);
     expect(await lab().innerText()).toBe(text);
   });

@@ -102,3 +102,12 @@ export async function findLayoutFaults(page, sizes = screenSizes) {
   }
   return faults;
 }
+
+/** Runs in the page: returns the texts of the elements that are covered or out of view. */
+export const findHidden = (elements: Element[]) =>
+  elements
+    .filter((it) => {
+      const { x, y, width, height } = it.getBoundingClientRect();
+      return !it.contains(document.elementFromPoint(x + width / 2, y + height - 8));
+    })
+    .map((it) => it.textContent);

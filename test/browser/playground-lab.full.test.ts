@@ -7,6 +7,7 @@ import { createSafetyCheck } from '../console/lab/safety-check.ts';
 import { describeWithBrowser } from '../support/programs/describe-with-browser.ts';
 import { until } from '../support/until.ts';
 import { it } from './console-page.ts';
+import { findHidden } from './layout-faults.ts';
 import { laptopSize, usePlayground } from './playground-page.ts';
 
 const describeModel = (lab: Lab) => ({
@@ -119,13 +120,6 @@ describeWithBrowser('the picture of the Raft lab', (executablePath) => {
     await ui.page.evaluate(() => (location.hash = 'lab=partition&step=3'));
     await untilCaption('S2 commits');
     const prediction = lab().locator('.prediction button');
-    const findHidden = (elements: Element[]) =>
-      elements
-        .filter((it) => {
-          const { x, y, width, height } = it.getBoundingClientRect();
-          return !it.contains(document.elementFromPoint(x + width / 2, y + height - 8));
-        })
-        .map((it) => it.textContent);
     // The lab scrolls after it has drawn the step.
     const expectVisible = async (elements) => {
       await until(async () => (await elements.evaluateAll(findHidden)).length === 0);

@@ -27,7 +27,7 @@ export const figure7: Experiment = {
       },
       commands: election(7),
       result:
-        'A member refuses a candidate whose log is less up to date: its last entry has an earlier term, or the same term and a lower index.',
+        'All six refuse, so S7 loses. A member refuses a candidate whose log is less up to date: its last entry has an earlier term, or the same term and a lower index.',
     },
     {
       action: 'Press Play, which takes that election back and makes S2 ask for votes.',

@@ -1,7 +1,7 @@
 // The one sentence above the picture. It is a pure function of an action and of the states before
 // and after it, so it cannot report a moment in between that the picture no longer shows.
 import { inflect } from '../../../runtime/text/pluralize.ts';
-import type { LabMember, LabState, PendingMessage } from '../../lab/lab-state.ts';
+import type { LabEntry, LabMember, LabState, PendingMessage } from '../../lab/lab-state.ts';
 import { findConflict, formatEntries } from '../view-model/raft-log.ts';
 import { canArrive } from './message-dot.ts';
 import { describeCommand, describeStop } from './narration.ts';
@@ -44,6 +44,14 @@ const receiversOf = (messages: readonly PendingMessage[]): string[] => messages.
 /** Returns `S1 stores` or `S1 and S2 store`. */
 const withVerb = (names: readonly string[], verb: string): string =>
   `${list(names)} ${inflect(unique(names).length, `${verb}s`, verb)}`;
+
+const nameEntry = ({ index, content }: LabEntry): string => `entry ${index} (${content})`;
+
+/** A single entry is named with its content, because other logs can have another at its index. */
+function nameEntries({ entries }: LabMember, first: number, last = first): string {
+  const entry = entries[first - 1];
+  return entry && first === last ? nameEntry(entry) : formatEntries(first, last);
+}
 
 /** Describes each group of items with the same key in a clause of its own. */
 function clauses<T>(
@@ -103,22 +111,35 @@ const formerLeaders: Rule = ({ running }) =>
 const commits: Rule = (outcome) =>
   each(
     leadersOf(outcome).filter(({ was, commit }) => commit > was.commit),
-    ({ name, was, commit }) =>
-      `${name} commits ${formatEntries(was.commit + 1, commit)}, which a majority has stored`,
+    (it) =>
+      `${it.name} commits ${nameEntries(it, it.was.commit + 1, it.commit)}, which a majority has stored`,
   );
 
 const earlierTerms: Rule = (outcome) =>
   each(
     leadersOf(outcome).filter((it) => it.majorityIndex > Math.max(it.commit, it.was.majorityIndex)),
-    ({ name, majorityIndex }) =>
-      `${name} knows that a majority has entry ${majorityIndex}, but does not commit it, because it is of an earlier term`,
+    (it) =>
+      `${it.name} knows that a majority has ${nameEntries(it, it.majorityIndex)}, but does not commit it, because it is of an earlier term`,
   );
 
 const describeTally = ({ name, term, voteCount }: Member, majority: number): string =>
   `${name} has ${voteCount} of the ${majority} votes that it needs to lead term ${term}`;
 
+/** A follower that has voted for itself was a candidate in the same term. */
+const lostElections: Rule = ({ running }) =>
+  each(
+    running.filter(
+      ({ name, role, term, vote, was }) =>
+        was.isRunning &&
+        role === 'follower' &&
+        vote === name &&
+        (was.role === 'candidate' || was.term < term),
+    ),
+    ({ name, term }) => `${name} has lost the election of term ${term}, so it is a follower again`,
+  );
+
 /** These candidates have not won, and wait for no more replies. */
-const lostElections: Rule = ({ running, pending, gone, majority }) => {
+const stalledElections: Rule = ({ running, pending, gone, majority }) => {
   const isOver = (it: Member): boolean =>
     !pending.filter(isBallot).some(concerns(it)) &&
     (it.term > it.was.term || gone.filter(isBallot).some(concerns(it)));
@@ -187,13 +208,15 @@ const uncommittedEntries: Rule = (outcome) => {
     !pending.some(concerns(it)) &&
     (it.entries.length > it.was.entries.length ||
       gone.filter(isType('append', 'append-reply')).some(concerns(it)));
-  return each(leadersOf(outcome).filter(isStuck), ({ name, term, entries: { length } }) => {
+  return each(leadersOf(outcome).filter(isStuck), (leader) => {
+    const { name, term } = leader;
+    const { length } = leader.entries;
     const holders = namesOf(members.filter(({ entries }) => entries[length - 1]?.term === term));
     const reason =
       holders.length < majority
         ? `only ${list(holders)} ${inflect(holders.length, 'has', 'have')} it, and a majority is ${majority}`
         : 'a majority has it, but too few have confirmed that';
-    return `${name} cannot commit entry ${length} yet: ${reason}`;
+    return `${name} cannot commit ${nameEntries(leader, length)} yet: ${reason}`;
   });
 };
 
@@ -231,8 +254,9 @@ const missingEntries: Rule = ({ sent }) =>
 const learnedCommits: Rule = ({ running }) =>
   clauses(
     running.filter(({ commit, was }) => was.isRunning && commit > was.commit),
-    ({ commit }) => commit,
-    ({ commit }, group) => `${withVerb(namesOf(group), 'learn')} that entry ${commit} is committed`,
+    (it) => nameEntries(it, it.commit),
+    (it, group) =>
+      `${withVerb(namesOf(group), 'learn')} that ${nameEntries(it, it.commit)} is committed`,
   );
 
 const staleMessages: Rule = ({ received, members }) => {
@@ -259,16 +283,17 @@ const newFollowers: Rule = ({ running }) =>
 
 const confirmations: Rule = (outcome) =>
   each(
-    leadersOf(outcome).flatMap(({ name, progress, was }) => {
+    leadersOf(outcome).flatMap((leader) => {
+      const { name, progress, was } = leader;
       const advanced = progress.filter(({ match }, n) => match > (was.progress[n]?.match ?? 0));
       return [...Map.groupBy(advanced, ({ match }) => match)].map(([match, group]) => ({
         name,
-        match,
+        entry: nameEntries(leader, match),
         followers: group.map(({ member }) => member),
       }));
     }),
-    ({ name, match, followers }) =>
-      `${name} learns that ${list(followers)} ${inflect(followers.length, 'has', 'have')} entry ${match}`,
+    ({ name, entry, followers }) =>
+      `${name} learns that ${list(followers)} ${inflect(followers.length, 'has', 'have')} ${entry}`,
   );
 
 const appends: Rule = ({ sent }) =>
@@ -278,7 +303,7 @@ const appends: Rule = ({ sent }) =>
     ({ sender, entry }, messages) =>
       entry === undefined
         ? `${sender} asks ${list(receiversOf(messages))} how far their logs match`
-        : `${sender} sends entry ${entry.index} to ${list(receiversOf(messages))}`,
+        : `${sender} sends ${nameEntry(entry)} to ${list(receiversOf(messages))}`,
   );
 
 const appendReplies: Rule = ({ sent }) =>
@@ -304,6 +329,14 @@ const countedReplies: Rule = ({ running, gone, received, commands, majority }) =
         : `${it.name} starts an election only when ${majority} members, including itself, would vote for it`,
   );
 };
+
+/** The heartbeats that the passing of time causes are routine, and get no caption of their own. */
+const requestedHeartbeats: Rule = ({ commands, sent }) =>
+  clauses(
+    commands.every((it) => it.startsWith('heartbeat')) ? sent.filter(isType('heartbeat')) : [],
+    ({ sender }) => sender,
+    ({ sender }, messages) => `${sender} sends a heartbeat to ${list(receiversOf(messages))}`,
+  );
 
 const describeMessages = (messages: readonly PendingMessage[]): string =>
   `${inflect(messages.length, 'a message', 'messages')} to ${list(receiversOf(messages))}`;
@@ -335,6 +368,7 @@ const rules = [
   faults,
   drops,
   lostElections,
+  stalledElections,
   newCandidates,
   newPreCandidates,
   votes,
@@ -350,6 +384,7 @@ const rules = [
   appends,
   appendReplies,
   countedReplies,
+  requestedHeartbeats,
   losses,
   lateMessages,
 ];
@@ -366,8 +401,12 @@ function describeSituation(outcome: Outcome): string {
   const unreached = namesOf(others.filter((it) => !leaders.some((leader) => reaches(leader, it))));
   if (unreached.length > 0)
     return `${withVerb(unreached, 'get')} no heartbeats from a current leader, so ${inflect(unreached.length, 'its timer runs', 'their timers run')} down`;
+  const arrived = outcome.gone.filter((it) => isHeartbeat(it) && canArrive(it, outcome.members));
   return each(leaders, (leader) => {
-    const reached = namesOf(others.filter((it) => reaches(leader, it)));
+    const followers = others.filter((it) => reaches(leader, it));
+    // A delivery leaves out the followers whose heartbeat was dropped or is still on its way.
+    const served = followers.filter((it) => arrived.filter(concerns(leader)).some(concerns(it)));
+    const reached = namesOf(served.length > 0 ? served : followers);
     return reached.length === 0
       ? `${leader.name} leads term ${leader.term}, but its heartbeats reach no follower`
       : `${leader.name} leads term ${leader.term}, and its heartbeats restart the ${inflect(reached.length, 'timer', 'timers')} of ${list(reached)}`;

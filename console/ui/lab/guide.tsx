@@ -72,14 +72,14 @@ function Script({ controls }: ControlsProps) {
   const position = controls.position.value;
   const { experiment, step } = position;
   const { steps, recap } = experiment;
-  const next = steps[step];
+  const next = controls.nextStep;
   const choices = controls.choices.value;
   return (
     <>
       {controls.hasLeftScript ? (
         <p>
           You are {pluralize(position.commands.length, 'command')} away from the script. Try
-          anything you like, or go back to it.
+          anything you like, or go back to step {step + 1}.
         </p>
       ) : (
         <LastResult controls={controls} />
@@ -99,7 +99,7 @@ function Script({ controls }: ControlsProps) {
           onChoose={controls.choose.bind(controls, next)}
         />
       )}
-      {!next && recap !== undefined && (
+      {step === steps.length && recap !== undefined && (
         <p class="lab-next">
           <b>Recap:</b> {recap}
         </p>

@@ -42,10 +42,15 @@ export class LabControls {
     );
   }
 
+  /** The texts of a step describe the script's state, so there is none after the student has left it. */
+  get nextStep(): ExperimentStep | undefined {
+    const { experiment, step } = this.position.value;
+    return this.hasLeftScript ? undefined : experiment.steps[step];
+  }
+
   /** True if the script continues from an earlier state. */
   get mustRewind(): boolean {
-    const { experiment, step } = this.position.value;
-    return !this.hasLeftScript && experiment.steps[step]?.rewindsTo !== undefined;
+    return this.nextStep?.rewindsTo !== undefined;
   }
 
   get canUndo(): boolean {

@@ -110,8 +110,9 @@ function LabDialog({ app }: { readonly app: AppState }) {
   }, [controls.position.value]);
   // On a small screen, the picture may be scrolled out of view when a play begins.
   useLayoutEffect(() => {
-    if (player.isPlaying.value)
-      dialog.current?.querySelector('.lab-caption')?.scrollIntoView({ block: 'nearest' });
+    if (!player.isPlaying.value) return;
+    dialog.current?.scrollTo({ top: 0 });
+    dialog.current?.querySelector('.lab-cluster')?.scrollTo({ top: 0 });
   }, [player.isPlaying.value]);
   return (
     <dialog
@@ -122,14 +123,7 @@ function LabDialog({ app }: { readonly app: AppState }) {
       onClose={onClose}
       onKeyDown={onKeyDown}
     >
-      <header>
-        <h2>Raft lab</h2>
-        <Toolbar />
-        <Button onPress={() => (app.isDark.value = !app.isDark.value)}>
-          {app.isDark.value ? 'Light' : 'Dark'}
-        </Button>
-        <Button onPress={() => dialog.current?.close()}>Close</Button>
-      </header>
+      <Header app={app} />
       <p role="status">{controls.notice.value}</p>
       <Guide controls={controls} player={player} />
       <Cluster />
@@ -137,12 +131,38 @@ function LabDialog({ app }: { readonly app: AppState }) {
   );
 }
 
+function Header({ app }: { readonly app: AppState }) {
+  const header = useRef<HTMLElement>(null);
+  // On a phone, the caption sticks below the header, whose buttons take one or two rows.
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() => {
+      container.style.setProperty('--header-height', `${header.current?.offsetHeight ?? 0}px`);
+    });
+    if (header.current) observer.observe(header.current);
+    return () => {
+      observer.disconnect();
+    };
+  }, []);
+  return (
+    <header ref={header}>
+      <h2>Raft lab</h2>
+      <Toolbar />
+      <Button onPress={() => (app.isDark.value = !app.isDark.value)}>
+        {app.isDark.value ? 'Light' : 'Dark'}
+      </Button>
+      <Button onPress={() => header.current?.closest('dialog')?.close()}>Close</Button>
+    </header>
+  );
+}
+
 const Cluster = () => (
   <div class="lab-cluster">
-    <p class="lab-caption" aria-live="polite">
-      {controls.caption.value.text}
-    </p>
-    <p role="alert">{controls.lab.value.findViolation()}</p>
+    <div class="lab-outcome">
+      <p class="lab-caption" aria-live="polite">
+        {controls.caption.value.text}
+      </p>
+      <p role="alert">{controls.lab.value.findViolation()}</p>
+    </div>
     <Ring key={controls.position.value.experiment.name} controls={controls} player={player} />
     <div class="lab-lists">
       <Logs controls={controls} />

@@ -4,6 +4,7 @@ import type { Lab } from '../../../../console/lab/lab.ts';
 import { lastActionOf, replay, type Position } from '../../../../console/lab/position.ts';
 import { experimentNames } from '../../../../console/lessons/experiment-titles.ts';
 import { captionOf } from '../../../../console/ui/lab/caption.ts';
+import { LabControls } from '../../../../console/ui/lab/lab-controls.ts';
 import { labAt, playAtRandom, positionAt } from '../../lab/positions.ts';
 import { checkCaption } from './check-caption.ts';
 
@@ -49,6 +50,62 @@ it.each(experimentNames)('each step of %s ends on a caption about its outcome', 
       expect(checkedCaptionAt(positionAt(name, n + 1))).not.toMatch(/ tells? |heartbeats|No role/);
 });
 
+/** Returns the checked caption after each command of a play. Steps are numbered from 1. */
+function playStep(name: string, step: number): string[] {
+  const controls = new LabControls();
+  controls.open(positionAt(name, step - 1));
+  const captions: string[] = [];
+  while (controls.position.value.step < step) {
+    if (controls.mustRewind) controls.followScript();
+    else controls.run(controls.remaining.value[0]);
+    captions.push(checkedCaptionAt(controls.position.value));
+  }
+  return captions;
+}
+
+it.each(experimentNames)(
+  'after each command of a play of %s, the caption agrees with the state',
+  (name) => {
+    for (const [n, { commands }] of positionAt(name).experiment.steps.entries())
+      if (commands.length > 0) expect(playStep(name, n + 1)).not.toHaveLength(0);
+  },
+);
+
+it.each([
+  [
+    'partition',
+    2,
+    'S1 cannot commit entry 3 (x=2) yet: only S1 and S5 have it, and a majority is 3.',
+  ],
+  ['partition', 2, 'S2 commits entry 3 (empty), which a majority has stored.'],
+  ['figure-7', 1, 'S7 has lost the election of term 8, so it is a follower again.'],
+])('a play of %s, step %i, says "%s"', (name, step, text) => {
+  expect(playStep(name, step)).toContain(text);
+});
+
+it('a play of figure 8 does not say that a dropped heartbeat restarts a timer', () => {
+  expect(playStep('figure-8', 4).slice(1, 5)).toEqual([
+    'S1 sends a heartbeat to S2, S3, S4 and S5.',
+    'The network drops a message to S4.',
+    'The network drops a message to S5.',
+    'S1 leads term 4, and its heartbeats restart the timers of S2 and S3.',
+  ]);
+});
+
+it.each([
+  ['partition', 0, ['separate 1', 'separate 5', 'write 1', 'stabilize'], ' (x=2)', ''],
+  ['partition', 0, ['separate 1', 'separate 5', 'write 1', 'stabilize'], 'x=2', 'empty'],
+  ['figure-8', 3, ['drop', 'heartbeat 1', 'drop ->4', 'deliver'], 'S2 and S3', 'S2, S3 and S4'],
+])(
+  'in %s after step %i and %j, checkCaption fails if "%s" becomes "%s"',
+  (name, step, commands, right, wrong) => {
+    const position = positionAt(name, step, ...commands);
+    const [before, after] = [replay(lastActionOf(position).from).state, replay(position).state];
+    const text = checkedCaptionAt(position).replace(right, wrong);
+    expect(() => checkCaption(text, before, after)).toThrow('contradicts');
+  },
+);
+
 const elected = ['timeout 1', 'stabilize'];
 const missedTerm = [...elected, 'crash 3', 'timeout 2', 'stabilize', 'restart 3'];
 
@@ -68,7 +125,7 @@ it.each([
   ],
   [
     [...elected, 'crash 2', 'crash 3', 'write 1', 'stabilize'],
-    'S1 cannot commit entry 2 yet: only S1 has it, and a majority is 2.',
+    'S1 cannot commit entry 2 (x=1) yet: only S1 has it, and a majority is 2.',
   ],
   [
     ['timeout 1', 'timeout 2', 'timeout 2', 'stabilize'],

@@ -10,6 +10,7 @@ interface Claim {
   readonly majority: number;
   readonly was: (member: LabMember) => LabMember;
   readonly isPending: (from: LabMember, to: LabMember, type: string, test?) => boolean;
+  readonly wasHeartbeatTaken: (leader: LabMember, follower: LabMember) => boolean;
   readonly wasTaken: (from: LabMember | undefined, to: LabMember) => boolean;
 }
 
@@ -74,6 +75,11 @@ const checks: [RegExp, (claim: Claim) => boolean][] = [
       it.majorityIndex === index &&
       it.commit < index &&
       it.entries[index - 1].term < it.term,
+  ],
+  [
+    /has lost the election/,
+    ({ named: [it], numbers: [term], majority }) =>
+      is(it, 'follower', term) && it.vote === it.name && it.voteCount < majority,
   ],
   [
     /votes that it needs/,
@@ -160,7 +166,7 @@ const checks: [RegExp, (claim: Claim) => boolean][] = [
       ),
   ],
   [
-    /entry \d+ is committed/,
+    /entry \d+ \S+ is committed/,
     ({ named, numbers: [index] }) => named.every((it) => it.isRunning && it.commit === index),
   ],
   [
@@ -183,6 +189,11 @@ const checks: [RegExp, (claim: Claim) => boolean][] = [
     /asks S.* logs match|sends entry/,
     ({ named: [it, ...others], isPending }) =>
       is(it, 'leader') && others.every((to) => isPending(it, to, 'append')),
+  ],
+  [
+    /sends a heartbeat/,
+    ({ named: [it, ...others], isPending }) =>
+      is(it, 'leader') && others.every((to) => isPending(it, to, 'heartbeat')),
   ],
   [/tells? S/, (claim) => towardsLast(claim, (it, to) => claim.isPending(it, to, 'append-reply'))],
   [/network drops/, ({ named, wasTaken }) => named.every((it) => wasTaken(undefined, it))],
@@ -215,14 +226,19 @@ const checks: [RegExp, (claim: Claim) => boolean][] = [
   ],
   [
     /leads term \d+,/,
-    ({ named: [it, ...followers], numbers: [term], all }) =>
-      is(it, 'leader', term) &&
-      areSame(
-        followers,
-        all.filter((other) => other.role !== 'leader' && hearsLeader(other, it)),
-      ),
+    ({ named: [it, ...followers], numbers: [term], all, wasHeartbeatTaken }) => {
+      const reachable = all.filter((other) => other.role !== 'leader' && hearsLeader(other, it));
+      const served = reachable.filter((other) => wasHeartbeatTaken(it, other));
+      return is(it, 'leader', term) && areSame(followers, served.length > 0 ? served : reachable);
+    },
   ],
 ];
+
+/** Logs can differ at an index, so a clause must name the content of its subject's entry. */
+function namesContent(clause: string, { named: [subject] }: Claim): boolean {
+  const [, index] = /entry (\d+)/.exec(clause) ?? [];
+  return index === undefined || clause.includes(subject.entries[Number(index) - 1].content);
+}
 
 /** Fails for a claim that is false, and for one that it does not know. */
 export function checkCaption(caption: string, before: LabState, after: LabState): void {
@@ -236,7 +252,7 @@ export function checkCaption(caption: string, before: LabState, after: LabState)
     const [, check] = checks.find(([pattern]) => pattern.test(clause)) ?? [];
     const claim: Claim = {
       named: (clause.match(/S\d/g) ?? []).map((name) => all.find((it) => it.name === name)),
-      numbers: (clause.match(/(?<!S)\b\d+/g) ?? []).map(Number),
+      numbers: (clause.replace(/\(.*\)/, '').match(/(?<!S)\b\d+/g) ?? []).map(Number),
       all,
       majority: Math.floor(all.length / 2) + 1,
       was: (member) => before.members[all.indexOf(member)],
@@ -248,6 +264,14 @@ export function checkCaption(caption: string, before: LabState, after: LabState)
             it.message.type === type &&
             test(it.message),
         ),
+      wasHeartbeatTaken: (leader, follower) =>
+        before.messages.some(
+          ({ id, sender, to, message }) =>
+            message.type.startsWith('heartbeat') &&
+            [sender, to].includes(leader.name) &&
+            [sender, to].includes(follower.name) &&
+            !after.messages.some((it) => it.id === id),
+        ),
       wasTaken: (from, to) =>
         before.messages.some(
           ({ id, sender, to: receiver }) =>
@@ -256,6 +280,6 @@ export function checkCaption(caption: string, before: LabState, after: LabState)
             !after.messages.some((it) => it.id === id),
         ),
     };
-    assert(check?.(claim), `the state contradicts "${clause}"`);
+    assert(check?.(claim) && namesContent(clause, claim), `the state contradicts "${clause}"`);
   }
 }

@@ -23,6 +23,15 @@ it('the next step runs only after a return to the script', () => {
   expect(controls.position.value).toEqual(positionAt('election', 1));
 });
 
+it('after an election by hand, the guide has no step that says that there is no leader', () => {
+  const controls = new LabControls();
+  controls.run('timeout 3');
+  controls.run('stabilize');
+  expect(controls.nextStep).toBeUndefined();
+  controls.followScript();
+  expect(controls.nextStep.action).toMatch(/^There is no leader/);
+});
+
 function runByHand(start: Position, commands: readonly string[]): Position {
   const controls = new LabControls();
   controls.open(start);

@@ -35,7 +35,7 @@ it('one play shows a whole election with a sentence for each moment, and then st
 });
 
 it.each([
-  [0, 'S1 cannot commit entry 3 yet: only S1 and S5 have it, and a majority is 3.'],
+  [0, 'S1 cannot commit entry 3 (x=2) yet: only S1 and S5 have it, and a majority is 3.'],
   [1, 'S2 has the votes of a majority, so it is the leader of term 2.'],
 ])(
   'a play of the partition after step %i ends with the outcome of the whole step',
