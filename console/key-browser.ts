@@ -7,6 +7,7 @@ import { StoreError, type KeyValue, type WatchEvent } from '../store/index.ts';
 import type { Column } from '../apiserver/kinds/resource.ts';
 import { shellQuote } from '../runtime/shell/shell-quote.ts';
 import { keyHistory } from './key-history.ts';
+import { shortDiff, wholeDiff } from './request-details.ts';
 import { changesOfRequest, type RequestChange } from './request-table.ts';
 import {
   formatStoredValue,
@@ -32,6 +33,12 @@ export interface TableQuery {
   readonly revision: number;
   /** The time that ages are computed from. */
   readonly nowMs: number;
+}
+
+interface KeyOptions {
+  readonly revealsSecret?: boolean;
+  /** Keeps the last change of the history from being shortened. */
+  readonly showsWholeChange?: boolean;
 }
 
 export interface KeyPage {
@@ -137,17 +144,19 @@ export class KeyBrowser {
   async key(
     key: string,
     revision: number,
-    revealSecret: boolean,
+    { revealsSecret = false, showsWholeChange = false }: KeyOptions = {},
   ): Promise<KeyResponse | undefined> {
     const { kvs } = await this.#store.range({ key: encodeUtf8(key), revision });
     const { oldest, revision: newest } = await this.revisionRange();
-    const history = await keyHistory(this.#store, encodeUtf8(key), oldest, revision || newest);
+    const limits = showsWholeChange ? wholeDiff : shortDiff;
+    const last = revision || newest;
+    const history = await keyHistory(this.#store, encodeUtf8(key), oldest, last, limits);
     const [kv] = kvs;
     if (kv === undefined && history.length === 0) return undefined;
     const flags = revision === 0 ? '' : ` --rev=${revision}`;
     const summary = { key, revision, etcdctl: `etcdctl get ${shellQuote(key)}${flags}`, history };
     if (kv === undefined) return summary;
-    const isHidden = !revealSecret && this.#isSecret(key, kv.value);
+    const isHidden = !revealsSecret && this.#isSecret(key, kv.value);
     return {
       ...summary,
       stored: toListedKey(kv),

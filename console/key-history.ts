@@ -2,7 +2,13 @@
 // the length of the history and the size of the values.
 import type { JsonObject } from '../apiserver/apimachinery/kube-object.ts';
 import type { WatchEvent } from '../store/index.ts';
-import { diffObjects, diffSecretValues, withoutManagedFields } from './request-details.ts';
+import {
+  diffObjects,
+  diffSecretValues,
+  shortDiff,
+  withoutManagedFields,
+  type DiffLimits,
+} from './request-details.ts';
 import {
   isSmallEnoughToParse,
   parseObject,
@@ -28,12 +34,14 @@ const maxBytes = 8 << 20;
  * Returns up to 200 of the latest changes up to revision `last`, oldest first. Large values reduce
  * the number.
  * @param oldest The oldest revision that has not been compacted.
+ * @param limitsOfLast Applies to the diff of the last change. The others are always short.
  */
 export async function keyHistory(
   store: ConsoleStore,
   key: Uint8Array,
   oldest: number,
   last: number,
+  limitsOfLast = shortDiff,
 ): Promise<readonly HistoryEntry[]> {
   const recent: Write[] = [];
   let bytes = 0;
@@ -49,7 +57,8 @@ export async function keyHistory(
   const history: HistoryEntry[] = [];
   for (const write of recent) {
     if (typeof write.after !== 'string') await yieldBeforeParsing(write.after);
-    history.push({ revision: write.revision, type: write.type, ...compare(write) });
+    const limits = write === recent.at(-1) ? limitsOfLast : shortDiff;
+    history.push({ revision: write.revision, type: write.type, ...compare(write, limits) });
   }
   return history;
 }
@@ -72,14 +81,19 @@ const sizeOf = (value: Value | undefined): number =>
 
 const bytesOf = (write: Write | undefined): number => sizeOf(write?.before) + sizeOf(write?.after);
 
-function compare({ type, before, after }: Write): Pick<HistoryEntry, 'changes' | 'omission'> {
+function compare(
+  { type, before, after }: Write,
+  limits: DiffLimits,
+): Pick<HistoryEntry, 'changes' | 'omission'> {
   if (type === 'deleted') return { changes: [] };
   const [old, next] = [type === 'created' ? {} : parse(before), parse(after)];
   if (typeof old === 'string') return { changes: [], omission: old };
   if (typeof next === 'string') return { changes: [], omission: next };
   if (old['kind'] !== 'Secret' && next['kind'] !== 'Secret')
-    return { changes: diffObjects(next['kind'], old, next) };
-  return { changes: [...diffSecretValues(old, next), ...diffObjects('Secret', old, next)] };
+    return { changes: diffObjects(next['kind'], old, next, limits) };
+  return {
+    changes: [...diffSecretValues(old, next, limits), ...diffObjects('Secret', old, next, limits)],
+  };
 }
 
 const parse = (value: Value): JsonObject | NonNullable<HistoryEntry['omission']> =>

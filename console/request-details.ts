@@ -17,9 +17,14 @@ interface WriteDescription {
   readonly value: Uint8Array | undefined;
 }
 
-const maxFields = 200;
+export interface DiffLimits {
+  readonly maxFields: number;
+  readonly maxValueLength: number;
+}
+
+export const shortDiff: DiffLimits = { maxFields: 200, maxValueLength: 200 };
+export const wholeDiff: DiffLimits = { maxFields: Infinity, maxValueLength: Infinity };
 const maxLines = 200;
-const maxValueLength = 200;
 /**
  * Larger objects are not compared. The diff would be too long to read and would take longer than
  * the request.
@@ -100,19 +105,24 @@ export const diffObjects = (
   kind: Json | undefined,
   before: JsonObject,
   after: JsonObject,
+  { maxFields, maxValueLength } = shortDiff,
 ): readonly FieldChange[] =>
   changedFields(redact(kind, before), redact(kind, after), maxFields).map(
     ({ path, before: old, after: newValue }) => ({
       path,
-      ...(old !== undefined && { old: truncateValue(old) }),
-      ...(newValue !== undefined && { new: truncateValue(newValue) }),
+      ...(old !== undefined && { old: truncateValue(old, maxValueLength) }),
+      ...(newValue !== undefined && { new: truncateValue(newValue, maxValueLength) }),
     }),
   );
 
 const hiddenValue = '(hidden)';
 
 /** Names the changed keys and annotations of a Secret, which `diffObjects` leaves out. */
-export function diffSecretValues(before: JsonObject, after: JsonObject): readonly FieldChange[] {
+export function diffSecretValues(
+  before: JsonObject,
+  after: JsonObject,
+  { maxFields }: DiffLimits,
+): readonly FieldChange[] {
   const valuesOf = (secret: JsonObject) => ({
     data: getStringMap(secret, 'data'),
     metadata: { annotations: getStringMap(secret, 'metadata', 'annotations') },
@@ -140,7 +150,7 @@ export function withoutManagedFields(object: JsonObject | undefined): JsonObject
   return metadata && { ...object, metadata: { ...metadata, managedFields: undefined } };
 }
 
-function truncateValue(value: unknown): string {
+function truncateValue(value: unknown, maxValueLength: number): string {
   if (value === undefined) return '';
   const text = typeof value === 'string' ? value : stringifyJson(toJson(value));
   return text.length <= maxValueLength ? text : `${text.slice(0, maxValueLength - 1)}…`;

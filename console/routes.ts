@@ -151,9 +151,12 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
       const key = stringOrEmpty(query['key']);
       const isVisible =
         key.startsWith(keyBrowser.visiblePrefix) && permissions.keyFilter(user)?.(key) !== false;
-      const revealsSecret = query['reveal'] === '1';
+      const options = {
+        revealsSecret: query['reveal'] === '1',
+        showsWholeChange: query['whole'] === '1',
+      };
       const revision = parseNonNegativeInt(query['revision']);
-      const found = isVisible ? await keyBrowser.key(key, revision, revealsSecret) : undefined;
+      const found = isVisible ? await keyBrowser.key(key, revision, options) : undefined;
       if (found) response.json(found);
       else response.status(404).json({ message: `key ${key} not found` });
     }),

@@ -45,8 +45,13 @@ describeWithBrowser('the console', (executablePath) => {
     });
     await ui.expectHeadline('Held before the transaction.');
     expect(isDone).toBe(false);
-    await page.getByRole('button', { name: 'Release', exact: true }).click();
+    const commands = [];
+    const onRequest = (sent) => sent.url().endsWith('/commands') && commands.push(sent.postData());
+    page.on('request', onRequest);
+    await page.getByRole('button', { name: 'Release', exact: true }).dblclick();
     expect(await created).toBe('configmap/held created\n');
+    page.off('request', onRequest);
+    expect(commands).toEqual([expect.stringContaining('"release"')]);
   });
 
   it('shows a single write in the request flow view, and then returns to the timeline', async () => {
@@ -81,6 +86,24 @@ describeWithBrowser('the console', (executablePath) => {
     // Return to the live view for the next test.
     await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
     await page.getByRole('button', { name: 'Live' }).click();
+  });
+
+  it('hides a revealed Secret when it is opened again, before the server answers', async () => {
+    await learn.run('kubectl create secret generic reopened --from-literal=pin=314159');
+    await ui.row('reopened').click();
+    await page.getByRole('button', { name: 'Show the value' }).click();
+    await page.getByText(btoa('314159')).waitFor();
+    await page.getByRole('button', { name: 'Close' }).click();
+    const { promise: heldRequest, resolve: hold } = Promise.withResolvers<Route>();
+    await page.route('**/key?*', (route) => hold(route), { times: 1 });
+    await ui.row('reopened').click();
+    const route = await heldRequest;
+    const caption = await page.locator('#caption').innerText();
+    await route.continue();
+    await page.getByRole('button', { name: 'Show the value' }).waitFor();
+    await page.getByRole('button', { name: 'Close' }).click();
+    await page.getByRole('button', { name: 'Live' }).click();
+    expect(caption).toMatch(/^secrets\/default\/reopened\s+Loading…\s+Close$/);
   });
 
   /** Waits for an arrow of the Raft view. A failure reports what the view shows instead. */

@@ -1,6 +1,11 @@
 // Compares what the console says about a key with generated histories of writes.
 import type { KeyResponse } from '../../console/api-types.ts';
-import { changeCaption, keyCaption } from '../../console/ui/captions/selection.ts';
+import {
+  changeCaption,
+  findNewerWrite,
+  keyCaption,
+  wholeChangeCaption,
+} from '../../console/ui/captions/selection.ts';
 import { EventStore } from '../../console/ui/state/event-store.ts';
 import { seededRandom } from '../store/consensus/raft/simulation.ts';
 import { configmaps, TestServer } from '../support/servers/running-server.ts';
@@ -75,6 +80,59 @@ async function checkHistory(key: string, writes: Write[], compacted: number): Pr
   if (key.includes('/secrets/'))
     expect(texts + JSON.stringify(details)).not.toMatch(/hidden-|aGlkZGVu/);
 }
+
+/** Creates an object with this data, and then changes it. Returns the revisions of both writes. */
+async function writeTwice(path: string, name: string, before: object, after: object) {
+  const created = await server.api.post(path, { metadata: { name }, ...before });
+  const updated = await server.api.patch(`${path}/${name}`, 'merge', after);
+  return [revisionOf(created), revisionOf(updated)];
+}
+
+it('the whole change has each field and each character, but no value of a Secret', async () => {
+  const fields = Array.from({ length: 250 }, (_, n) => [`f${n}`, `${'x'.repeat(250)}-${n}`]);
+  async function readWholeChange(prefix: string, field: string): Promise<string[]> {
+    const after = { [field]: Object.fromEntries(fields) };
+    const before = { [field]: { first: 'x' } };
+    const [, revision] = await writeTwice(kindsByPrefix[prefix].path, 'long', before, after);
+    const key = `/registry/${prefix}/default/long`;
+    const details = await viewer.json<KeyResponse>(`/key?key=${key}&revision=${revision}&whole=1`);
+    const { sheet } = wholeChangeCaption(new EventStore(), key, revision, details);
+    return sheet.lists[0].lines.slice(1).map(({ text }) => text);
+  }
+  expect((await readWholeChange('configmaps', 'data')).toSorted()).toEqual(
+    fields.map(([name, value]) => `+   ${name}: ${value}`).toSorted(),
+  );
+  expect((await readWholeChange('secrets', 'stringData')).toSorted()).toEqual(
+    fields.map(([name]) => `+   ${name}: (hidden)`).toSorted(),
+  );
+});
+
+it('a history gives a user one name, although only one of the requests was recorded', async () => {
+  const key = '/registry/configmaps/default/named';
+  const [created, updated] = await writeTwice(configmaps, 'named', {}, { data: { a: 'b' } });
+  const user = 'kubernetes-admin';
+  const eventStore = new EventStore();
+  eventStore.handleEvent({ type: 'changed', revision: created, changes: [], user });
+  eventStore.handleEvent({ type: 'request', id: 'r', agent: 'kubectl/v1.36.0' });
+  eventStore.handleEvent({ type: 'user', id: 'r', user });
+  eventStore.handleEvent({ type: 'written', revision: updated, key, user, request: 'r' });
+  const { sheet } = keyCaption(eventStore, key, await viewer.json(`/key?key=${key}`));
+  expect(sheet.historyEntries.map(({ label }) => label)).toEqual([
+    'updated by kubernetes-admin',
+    'created by kubernetes-admin',
+  ]);
+});
+
+it('a key that is shown before its last write leads to that write', () => {
+  const key = '/registry/configmaps/default/a';
+  const eventStore = new EventStore();
+  eventStore.addListedKeys([{ key, create: 5, mod: 9, version: 2 }], 9);
+  expect(findNewerWrite(eventStore, key, 8)).toMatchObject({
+    description: 'This is not the latest state: the key was updated later, at revision 9.',
+    relatedItems: [{ selection: { type: 'key', key, minRevision: 9 } }],
+  });
+  expect(findNewerWrite(eventStore, key, 9)).toBe(undefined);
+});
 
 it.each([1, 2, 3, 4, 5])('a key’s history agrees with the writes of seed %i', async (seed) => {
   const random = seededRandom(seed);

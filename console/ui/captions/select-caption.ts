@@ -44,7 +44,7 @@ export function selectCaption(
 ): Caption {
   const { cue } = frame;
   if (frame.realTime === 0 && frame.revision > 0 && frame.playbackTime < 0)
-    return historyCaption(frame, { shell: endpoints?.shell });
+    return historyCaption(eventStore, frame, endpoints);
   if (cue === undefined) return introCaption(frame, endpoints);
   if (cue.action) return actionCaption(eventStore, describeAction(eventStore, cue.action));
   const request = eventStore.requests.get(cue.request ?? '');
@@ -57,17 +57,26 @@ export function selectCaption(
   return storeCaptions[cue.scene]?.(context) ?? introCaption(frame);
 }
 
-export const historyCaption = (
-  { revision }: Frame,
-  { oldestRevision = 0, shell = 'posix' }: Partial<Pick<Hello, 'oldestRevision' | 'shell'>> = {},
-): Caption => ({
-  headline: `The store at revision ${revision}.`,
-  description:
-    revision > oldestRevision
-      ? 'Later changes are not shown.'
-      : 'This is the oldest available revision. To keep more history before compaction, raise `--history-bytes`.',
-  panel: largePanel(
-    dim('To read this revision with kubectl:'),
-    plain(`$ ${formatAtCommand(shells[shell], revision)}`),
-  ),
-});
+export function historyCaption(
+  { oldestRevision }: EventStore,
+  { storeRevision: revision }: Frame,
+  { shell = 'posix' }: Endpoints = {},
+): Caption {
+  const headline = `The store at revision ${revision}.`;
+  if (revision < oldestRevision)
+    return {
+      headline,
+      description: `This revision has been compacted, so the picture can lack keys and changes. The oldest available revision is ${oldestRevision}.`,
+    };
+  return {
+    headline,
+    description:
+      revision > oldestRevision
+        ? 'Later changes are not shown.'
+        : 'This is the oldest available revision. To keep more history before compaction, raise `--history-bytes`.',
+    panel: largePanel(
+      dim('To read this revision with kubectl:'),
+      plain(`$ ${formatAtCommand(shells[shell], revision)}`),
+    ),
+  };
+}

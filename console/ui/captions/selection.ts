@@ -19,17 +19,23 @@ import { nameInKey, pluralize, shortKey } from './format.ts';
 import { describeChange } from './actions.ts';
 import type { Column, KeyState } from '../state/records.ts';
 import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.ts';
-import { causeOf, writerOf } from '../view-model/writers.ts';
+import { causeOf, userOf } from '../view-model/writers.ts';
 import { formatRequestLine } from './requests.ts';
 import type { Flight } from '../playback/raft-steps.ts';
 
 export type SelectedItem =
-  | { readonly type: 'change'; readonly key: string; readonly revision: number }
+  /** `isWhole` shows the change without shortening it. */
+  | {
+      readonly type: 'change';
+      readonly key: string;
+      readonly revision: number;
+      readonly isWhole?: true;
+    }
   /** The key at the displayed revision, or at `minRevision` if the timeline has not reached that. */
   | { readonly type: 'key'; readonly key: string; readonly minRevision?: number }
   | { readonly type: 'help' }
-  /** The objects under a key prefix. */
-  | { readonly type: 'table'; readonly prefix: string }
+  /** The objects under a key prefix, at the revision that a key would have. */
+  | { readonly type: 'table'; readonly prefix: string; readonly minRevision?: number }
   | { readonly type: 'member'; readonly name: string }
   | { readonly type: 'message'; readonly flight: Flight }
   | { readonly type: 'column'; readonly columnNumber: number }
@@ -92,13 +98,16 @@ const companionFields =
   /^metadata\.(?:generation|resourceVersion)$|kubectl\.kubernetes\.io\/last-applied-configuration/;
 
 /** Returns the diff of an update, or the reason why there is none. */
-function describeUpdate({ changes, omission }: HistoryEntry): readonly PanelLine[] {
+function describeUpdate(
+  { changes, omission }: HistoryEntry,
+  maxLines = maxDiffLines,
+): readonly PanelLine[] {
   if (omission !== undefined) return [dim(omissionTexts[omission])];
   if (changes.length === 0) return [dim('No field outside managedFields has changed.')];
   const own = changes.filter(({ path }) => !companionFields.test(path));
   const lines = formatYamlDiff(own.length > 0 ? own : changes);
-  if (lines.length <= maxDiffLines + 1) return lines;
-  return [...lines.slice(0, maxDiffLines), dim(`… ${lines.length - maxDiffLines} more lines`)];
+  if (lines.length <= maxLines + 1) return lines;
+  return [...lines.slice(0, maxLines), dim(`… ${lines.length - maxLines} more lines`)];
 }
 
 /** The timeline knows a change's version even while its details are loading, or are compacted. */
@@ -139,15 +148,52 @@ export function changeCaption(
     dim(' '),
     plain(`$ etcdctl get --rev=${revision} ${shellQuote(key)}`),
   ]);
+  // Whether the panel cuts a line off depends on the width of the screen.
+  const wholeChange: RelatedItem = {
+    label: 'Show the whole change',
+    selection: { type: 'change', key, revision, isWhole: true },
+  };
+  const hasDiff = change?.type === 'updated' && change.changes.length > 0;
   return {
     headline: `${nameInKey(key)} at revision ${revision}`,
     description: describeRevision(eventStore, revision),
     relatedItems: [
       { label: 'Show the key', selection: { type: 'key', key } },
+      ...(hasDiff ? [wholeChange] : []),
       ...requestLinkOf(column),
     ],
     // A short diff uses one column, so that the command stays on one line.
     panel: diffLines.length > 5 ? panel : { ...panel, columns: [panel.columns.flat()] },
+  };
+}
+
+export function wholeChangeCaption(
+  eventStore: EventStore,
+  key: string,
+  revision: number,
+  details: KeyResponse | undefined,
+): SelectionCaption {
+  const change = details?.history.find((entry) => entry.revision === revision);
+  return {
+    headline: `${nameInKey(key)} at revision ${revision}`,
+    description: describeRevision(eventStore, revision),
+    relatedItems: [{ label: 'Show the key', selection: { type: 'key', key } }],
+    sheet: { lists: change ? [{ title: 'Change', lines: describeUpdate(change, Infinity) }] : [] },
+  };
+}
+
+/** Playback lags behind the store, so a key can be opened before its last write is shown. */
+export function findNewerWrite(
+  eventStore: EventStore,
+  key: string,
+  revision: number,
+): Pick<SelectionCaption, 'description' | 'relatedItems'> | undefined {
+  const latest = eventStore.key(key)?.states.at(-1);
+  if (latest === undefined || latest.revision <= revision) return undefined;
+  const selection: SelectedItem = { type: 'key', key, minRevision: latest.revision };
+  return {
+    description: `This is not the latest state: the key was ${typeOfState(latest)} later, at revision ${latest.revision}.`,
+    relatedItems: [{ label: 'Show the latest state', selection }],
   };
 }
 
@@ -161,7 +207,7 @@ export function keyCaption(
   const { stored, etcdctl, value, isHidden, history } = details;
   const historyEntries = history.toReversed().map((entry) => {
     const { revision, type } = entry;
-    const writer = writerOf(eventStore, revision);
+    const writer = userOf(eventStore, revision);
     const label = writer === undefined ? type : `${type} by ${writer}`;
     return { revision, label, lines: type === 'updated' ? describeUpdate(entry) : [] };
   });

@@ -48,7 +48,7 @@ export const breakpointButtonProps = (
   app: AppState,
   { breakpoint, isHeld, isBlocking }: BreakpointState,
 ) => ({
-  class: `breakpoint ${isBlocking ? 'closed' : ''} ${isHeld ? 'held' : ''}`,
+  class: `breakpoint command-control ${isBlocking ? 'closed' : ''} ${isHeld ? 'held' : ''}`,
   role: 'button' as const,
   tabIndex: 0,
   'aria-pressed': isBlocking,
@@ -92,7 +92,11 @@ export function PausedWriteControls({ app }: { readonly app: AppState }) {
   if (breakpoint !== undefined) {
     return (
       <div class="hold-controls">
-        <button type="button" class="active" onClick={() => void app.toggleBreakpoint(breakpoint)}>
+        <button
+          type="button"
+          class="active command-control"
+          onClick={() => void app.toggleBreakpoint(breakpoint)}
+        >
           Release
         </button>
       </div>

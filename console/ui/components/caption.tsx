@@ -4,17 +4,20 @@ import type { AppState } from '../state/app-state.tsx';
 import type { DetailPanel } from '../captions/detail-panel.ts';
 import { actionCaption } from '../captions/actions.ts';
 import { FaultButtons } from './fault-buttons.tsx';
-import { pluralize } from '../captions/format.ts';
-import { detailsError, getKeyDetails, getTable, useKeyDetails } from '../state/use-key-details.tsx';
+import { capitalize, pluralize } from '../captions/format.ts';
+import { getDetails, useKeyDetails } from '../state/use-key-details.tsx';
 import { computeFlowLayout } from '../view-model/flow-layout.ts';
 import { DetailsSheet, Lines } from './details-sheet.tsx';
 import { historyCaption, selectCaption } from '../captions/select-caption.ts';
 import {
   changeCaption,
   columnCaption,
+  findNewerWrite,
   helpCaption,
   keyCaption,
   tableCaption,
+  wholeChangeCaption,
+  type SelectedItem,
   type SelectionCaption,
 } from '../captions/selection.ts';
 import { memberCaption } from '../captions/member-details.ts';
@@ -26,18 +29,37 @@ import { inPixels } from './shapes.tsx';
 import { withInlineCode } from './lesson-step.tsx';
 import { PausedWriteControls } from './breakpoints.tsx';
 
+/** Adds the error of the fetch, and a notice if the selected key has a newer write. */
+function withNotices(app: AppState, caption: SelectionCaption): SelectionCaption {
+  const details = getDetails(app);
+  if (details === undefined) return caption;
+  const { selection, revision, error } = details;
+  const description = error
+    ? `${capitalize(error.message).replace(/\.$/, '')}.`
+    : caption.description;
+  const newer =
+    selection.type === 'key'
+      ? findNewerWrite(app.scheduler.eventStore, selection.key, revision)
+      : undefined;
+  if (newer === undefined) return { ...caption, description };
+  return { ...caption, ...newer, description: `${description}\n${newer.description}` };
+}
+
 function selectionCaption(app: AppState): SelectionCaption | undefined {
   const { eventStore } = app.scheduler;
   const selection = app.selection.value;
+  const details = getDetails(app);
   switch (selection?.type) {
     case 'change': {
-      const { key, revision } = selection;
-      return changeCaption(eventStore, key, revision, getKeyDetails(key));
+      const toCaption = selection.isWhole ? wholeChangeCaption : changeCaption;
+      return toCaption(eventStore, selection.key, selection.revision, details?.key);
     }
     case 'key':
-      return keyCaption(eventStore, selection.key, getKeyDetails(selection.key));
-    case 'table':
-      return tableCaption(selection.prefix, app.revision.value, getTable(selection.prefix));
+      return keyCaption(eventStore, selection.key, details?.key);
+    case 'table': {
+      const revision = details?.revision ?? app.frame.value.storeRevision;
+      return tableCaption(selection.prefix, revision, details?.table);
+    }
     case 'help':
       return helpCaption;
     case 'column':
@@ -68,31 +90,37 @@ const playgroundCaption = {
     'The lessons show how Kubernetes stores its data, one command at a time. Or press Apply, which sends the manifest through the API server into the key-value store below, where each object is a key under `/registry/`.',
 };
 
+/** A phone has one line for this below a headline with a long revision. */
+function describeKeyBrowser(rowsBelow: number, isNarrow: boolean): string {
+  const scroll = rowsBelow === 0 ? '' : `Scroll for ${pluralize(rowsBelow, 'more row')}.`;
+  if (isNarrow) return scroll || 'Type to filter the keys.';
+  return `Type to filter the keys, or click a prefix to open it. ${scroll}`.trimEnd();
+}
+
 function currentCaption(app: AppState): SelectionCaption {
   const { eventStore } = app.scheduler;
   const frame = app.frame.value;
   const selection = selectionCaption(app);
-  if (selection) return selection;
+  if (selection) return withNotices(app, selection);
   if (app.view.value === 'controllers' && !app.isFlowView.value)
     return actionCaption(eventStore, app.currentAction.value);
   if (app.view.value === 'raft' && (frame.cue?.at ?? Infinity) <= app.chartSince.value)
     return raftCaption;
   const filter = app.keyFilter.value;
   if (filter !== undefined) {
-    const count = eventStore.keyHistories.countAt(frame.revision).toLocaleString('en');
+    const count = eventStore.keyHistories.countAt(frame.storeRevision).toLocaleString('en');
     const below = app.keyBrowser.rowsBelow(app.layout.value.keyRows);
-    const scroll = below === 0 ? '' : ` Scroll for ${pluralize(below, 'more row')}.`;
     return {
-      headline: `${count} keys at revision ${frame.revision}.`,
+      headline: `${count} keys at revision ${frame.storeRevision}.`,
       description:
         frame.rows.length === 0
           ? `No key contains \`${filter}\`.`
-          : `Type to filter the keys, or click a prefix to open it.${scroll}`,
+          : describeKeyBrowser(below, app.layout.value.isNarrow),
     };
   }
 
   const isPast = !app.isPlaying.value && frame.cue === undefined && frame.revision > 0;
-  if (isPast) return historyCaption(frame, app.hello.value);
+  if (isPast) return historyCaption(eventStore, frame, app.hello.value);
   const isFirstScreen = frame.cue === undefined && app.focus.value === undefined;
   if (isFirstScreen && embedder.value !== undefined) return playgroundCaption;
   return selectCaption(eventStore, frame, app.hello.value);
@@ -134,9 +162,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
         <h1 aria-live="polite" style={{ fontSize: `${headlineSize}px` }}>
           {caption.headline}
         </h1>
-        <p style={{ fontSize: `${descriptionSize}px` }}>
-          {withInlineCode(detailsError.value?.message ?? caption.description)}
-        </p>
+        <p style={{ fontSize: `${descriptionSize}px` }}>{withInlineCode(caption.description)}</p>
         {!hasSheet && <PausedWriteControls app={app} />}
         {hasPanel && caption.panel && (
           <DetailPanelView
@@ -199,16 +225,15 @@ function SelectionActions({ app, caption }: { app: AppState; caption: SelectionC
     if (app.view.value === 'raft' && !app.isFlowView.value) return null;
     return <div class="next">{member && <FaultButtons app={app} member={member} />}</div>;
   }
-  const oldest = detailsError.value?.oldest;
-  if (oldest !== undefined) {
+  const oldest = getDetails(app)?.error?.oldest;
+  if (oldest !== undefined && ('key' in selection || selection.type === 'table')) {
+    const atOldest: SelectedItem =
+      selection.type === 'table'
+        ? { ...selection, minRevision: oldest }
+        : { type: 'key', key: selection.key, minRevision: oldest };
     return (
       <div class="next">
-        <button
-          type="button"
-          onClick={() => {
-            app.goToRevision(oldest);
-          }}
-        >
+        <button type="button" onClick={app.selector(atOldest)}>
           Show the oldest available revision, {oldest}
         </button>
       </div>

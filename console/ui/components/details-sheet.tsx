@@ -2,7 +2,7 @@
 import type { FieldSource, SourcedLine } from '../../events.ts';
 import type { AppState } from '../state/app-state.tsx';
 import type { PanelLine } from '../captions/detail-panel.ts';
-import { fetchSelection, getKeyDetails } from '../state/use-key-details.tsx';
+import { fetchSelection, getDetails } from '../state/use-key-details.tsx';
 import type { SheetContent } from '../captions/selection.ts';
 
 export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
@@ -53,7 +53,7 @@ export function DetailsSheet({ app, sheet }: { app: AppState; sheet: SheetConten
       {sourcedLines.length === 0 && text !== undefined && (
         <pre>
           {text}
-          {getKeyDetails(key)?.isHidden && (
+          {getDetails(app)?.key?.isHidden && (
             <button type="button" onClick={() => void fetchSelection(app, true)}>
               Show the value
             </button>

@@ -70,6 +70,7 @@ export function FaultButtons({ app, member, isIntroduced = false }: FaultButtons
     return (
       <button
         type="button"
+        class="command-control"
         aria-label={`${label}: ${name}`}
         disabled={state === 'starting'}
         onClick={() => void app.sendCommand({ type: 'heal', member: name })}
@@ -88,6 +89,7 @@ export function FaultButtons({ app, member, isIntroduced = false }: FaultButtons
         <button
           key={fault}
           type="button"
+          class="command-control"
           aria-label={`${fault}: ${name}`}
           onClick={() => void app.sendCommand({ type: 'fault', member: name, fault })}
         >

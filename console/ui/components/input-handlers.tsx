@@ -119,6 +119,16 @@ export function installPointerHandlers(app: AppState): void {
   const position = (): number => positionAt(app.scheduler.schedule, app.playbackTime.value);
   const isInTimeline = (target: EventTarget | null): target is Element =>
     target instanceof Element && target.closest('#diagram') !== null;
+  // The first click of a double click changes what these controls do, as from kill to restart.
+  addEventListener(
+    'click',
+    (event) => {
+      const { detail: clickCount, target } = event;
+      if (clickCount > 1 && target instanceof Element && target.closest('.command-control'))
+        event.stopPropagation();
+    },
+    { capture: true },
+  );
   addEventListener('pointerdown', ({ target, clientX }) => {
     if (!isInTimeline(target) || target.closest('.clickable, .dot, .breakpoint')) return;
     drag = { x: clientX, position: position(), isDragging: false };

@@ -72,6 +72,7 @@ export class PlaybackScheduler {
       this.eventStore.handleEvent(event);
       this.#pending.add(event);
     }
+    this.eventStore.placeLateChanges();
   }
 
   /** True if some events are still too recent to schedule. */

@@ -1,5 +1,6 @@
 // Filters the rows of a run, and folds repetitions such as a retry loop.
 import type { LogRow, RunLog } from '../../report/report-types.ts';
+import { formatDuration } from '../captions/format.ts';
 import { clientNameOf } from '../captions/requests.ts';
 
 /** The values of the status filter, apart from status codes. */
@@ -28,6 +29,23 @@ export type RowGroup = readonly [LogRow, ...LogRow[]];
 
 /** The writes of in-process clients are known from the store, without a request. */
 export const isRequest = ({ id }: LogRow): boolean => id > 0;
+
+export const formatStatus = (row: LogRow): string =>
+  isRequest(row) ? String(row.code ?? (row.open ? 'open' : 'closed')) : '';
+
+const joinWords = (...words: readonly (string | undefined)[]): string =>
+  words.filter(Boolean).join(' ');
+
+export const describeTarget = ({ verb, kind, resource, subresource }: LogRow): string =>
+  joinWords(verb, `${kind || resource}${subresource && `/${subresource}`}`);
+
+/** A request without a resource, such as one for `/version`, is named by its path. */
+export function headingOf(row: LogRow): string {
+  const { resource, name, path, reason, durationMs } = row;
+  const request = joinWords(describeTarget(row), resource === '' ? path.split('?')[0] : name);
+  if (!isRequest(row)) return request;
+  return `${request}: ${joinWords(formatStatus(row), reason, 'after', formatDuration(durationMs))}`;
+}
 
 export const clientOf = ({ userAgent }: LogRow): string =>
   clientNameOf(userAgent).replace(/^kubernetes-client-/, '');

@@ -1,17 +1,11 @@
 // The details of one request: its result, and its changes as YAML diffs.
 import type { ComponentChildren } from 'preact';
 import type { LogRow, ObjectChange } from '../../report/report-types.ts';
-import { formatDuration, shortKey } from '../captions/format.ts';
-import { isRequest } from './log-view.ts';
+import { shortKey } from '../captions/format.ts';
+import { headingOf } from './log-view.ts';
 
 /** Opens a key's history, which only the console has. */
 export type ShowKey = ((change: ObjectChange) => void) | undefined;
-
-export const formatStatus = (row: LogRow): string =>
-  isRequest(row) ? String(row.code ?? (row.open ? 'open' : 'closed')) : '';
-
-export const describeTarget = ({ verb, kind, resource, subresource }: LogRow): string =>
-  `${verb} ${kind || resource}${subresource && `/${subresource}`}`;
 
 const faultEffects: Readonly<Record<NonNullable<LogRow['fault']>['type'], string>> = {
   error: 'The request was rejected without being executed.',
@@ -35,11 +29,10 @@ interface RequestDetailsProps {
 }
 
 export function RequestDetails({ row, onShowKey, children }: RequestDetailsProps) {
-  const { path, user, userAgent, durationMs, reason = '', message, fault, command, changes } = row;
-  const result = `: ${formatStatus(row)} ${reason} after ${formatDuration(durationMs)}`;
+  const { path, user, userAgent, message, fault, command, changes } = row;
   return (
     <aside aria-label="Request details">
-      <h2>{`${describeTarget(row)} ${row.name}${isRequest(row) ? result : ''}`}</h2>
+      <h2>{headingOf(row)}</h2>
       <p class="next">{children}</p>
       {fault && (
         <p>

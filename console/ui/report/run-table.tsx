@@ -6,6 +6,8 @@ import { formatDuration, pluralize } from '../captions/format.ts';
 import {
   clientOf,
   filterRows,
+  describeTarget,
+  formatStatus,
   groupRepeats,
   isBackground,
   isRequest,
@@ -15,7 +17,7 @@ import {
   type RowFilter,
   type RowGroup,
 } from './log-view.ts';
-import { describeTarget, formatStatus, RequestDetails, type ShowKey } from './request-details.tsx';
+import { RequestDetails, type ShowKey } from './request-details.tsx';
 import { shortUserName } from '../captions/requests.ts';
 
 interface RunTableProps {

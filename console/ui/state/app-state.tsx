@@ -7,10 +7,10 @@ import { layoutFor } from '../view-model/timeline-layout.ts';
 import { computeControllerChart } from '../view-model/controller-chart.ts';
 import { BackgroundFilter, filterDelayMs } from './background-filter.ts';
 import { EventStore } from './event-store.ts';
-import { clamp, playbackTimeOfColumn, positionAt } from '../playback/animation.ts';
+import { clamp, playbackTimeOfColumn } from '../playback/animation.ts';
 import { shortKey } from '../captions/format.ts';
 import { KeyBrowserState } from './key-browser.tsx';
-import { computeFrame, type Frame } from '../view-model/frame.ts';
+import { computeFrame, momentAt, type Frame } from '../view-model/frame.ts';
 import type { KeyListItem } from '../view-model/key-list.ts';
 import { PlaybackState } from '../playback/playback-state.tsx';
 import type { RequestTrack } from '../playback/schedule.ts';
@@ -134,9 +134,8 @@ export class AppState {
   );
 
   #visibleKeyRows(playbackTime: number, rows: number): readonly KeyListItem[] {
-    const { eventStore, schedule } = this.scheduler;
-    const columnNumber = Math.round(positionAt(schedule, playbackTime)) - 1;
-    return this.keyBrowser.visibleRows(eventStore, eventStore.revisionUpTo(columnNumber), rows);
+    const { storeRevision } = momentAt(this.scheduler, playbackTime);
+    return this.keyBrowser.visibleRows(this.scheduler.eventStore, storeRevision, rows);
   }
 
   scrollKeyBrowser(lines: number): void {
@@ -187,6 +186,7 @@ export class AppState {
     this.#backgroundFilter = hidesBackground ? new BackgroundFilter() : undefined;
     // Earlier changes can arrive before the first log event, and must not become log entries.
     this.scheduler.eventStore.hasLog = hello.hasLog === true;
+    this.scheduler.eventStore.oldestRevision = hello.oldestRevision;
     // Create the members now, so that their rows appear before their first event.
     for (const name of hello.members) this.scheduler.eventStore.member(name);
     // Only `frontdesk learn` introduces the controls step by step.
@@ -202,11 +202,11 @@ export class AppState {
     this.isLive.value = true;
   }
 
-  addListedKeys({ keys }: ListedKeys): void {
+  addListedKeys({ keys, revision }: ListedKeys): void {
     // The key list must not hide the details of earlier revisions that have already arrived.
     this.#releaseEvents();
     const { eventStore, schedule } = this.scheduler;
-    eventStore.addListedKeys(keys.flat());
+    eventStore.addListedKeys(keys.flat(), revision);
     schedule.rows[0] = { from: -Infinity, keys: initialRows(eventStore, 5) };
     this.#version.value++;
   }
@@ -262,7 +262,7 @@ export class AppState {
 
     if (this.isLive.value && this.isPlaying.value)
       this.scheduler.setLivePosition(this.playbackTime.value);
-    if (this.#isDirty) this.#scheduleEvents();
+    if (this.#isDirty || this.keyBrowser.isStale) this.#scheduleEvents();
     else {
       this.#releaseEvents();
       this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
@@ -334,17 +334,6 @@ export class AppState {
     this.goTo(playbackTimeOfColumn(this.scheduler.schedule, columnNumber));
   }
 
-  /** Jumps to a revision and keeps the selected key. */
-  goToRevision(revision: number): void {
-    const { eventStore } = this.scheduler;
-    const selection = this.selection.value;
-    this.scrollToColumn(
-      (eventStore.columnNumberOfRevision(revision) ?? eventStore.firstColumnNumber) + 1,
-    );
-    this.selection.value =
-      selection && 'key' in selection ? { type: 'key', key: selection.key } : undefined;
-  }
-
   step(direction: 1 | -1): void {
     this.selection.value = undefined;
     this.#playback.step(this.scheduler, direction);
@@ -353,8 +342,7 @@ export class AppState {
   /** Releases the write that is paused at this breakpoint, or else toggles the breakpoint. */
   async toggleBreakpoint(breakpoint: Breakpoint): Promise<void> {
     const narrated = this.frame.value.narrated;
-    if (narrated?.breakpoint === breakpoint)
-      await this.sendCommand({ type: 'release', id: narrated.request.id });
+    if (narrated?.breakpoint === breakpoint) await this.controls.release(narrated.request);
     else {
       this.goLive();
       await this.controls.toggle(breakpoint);

@@ -2,6 +2,7 @@
 // faults. The server's error messages are displayed unchanged.
 import { signal } from '@preact/signals';
 import type { Breakpoint, ControlCommand } from '../../events.ts';
+import type { RequestRecord } from './records.ts';
 import { server } from './server-connection.tsx';
 import { switchSetting } from './setting.tsx';
 
@@ -15,6 +16,9 @@ export class Controls {
   readonly introduced = signal<ReadonlySet<string>>(new Set());
   readonly showsAll = switchSetting('all-controls');
 
+  /** Identifies the hold that this page has released last. */
+  #releasedHold = '';
+
   isVisible(kind: 'hold' | 'fault'): boolean {
     return this.showsAll.value || this.introduced.value.has(kind);
   }
@@ -27,6 +31,15 @@ export class Controls {
     else if (response === undefined) this.errorMessage.value = 'The server is not responding.';
     // Safe because the server's errors have a human-readable `message`.
     else this.errorMessage.value = ((await response.json()) as { message: string }).message;
+  }
+
+  /** Releases a hold once, although playback shows it for a while after its release. */
+  async release({ id, holds }: RequestRecord): Promise<void> {
+    const hold = `${id} ${holds.length}`;
+    if (hold === this.#releasedHold) return;
+    this.#releasedHold = hold;
+    await this.send({ type: 'release', id });
+    if (this.errorMessage.value !== '') this.#releasedHold = '';
   }
 
   /** Sets or clears a breakpoint. The server then broadcasts the new state to all viewers. */

@@ -36,6 +36,16 @@ export class EventStore {
   readonly #hidesBackground: boolean;
   /** The last revision of an applied entry that has no column. */
   #hiddenRevision = 0;
+  /** The store's revision before the first column. It is 0 once a column has a revision. */
+  #startRevision = 0;
+  /** The revision at which the keys were listed. */
+  #listedRevision = 0;
+  /** The last revision that only writes Events or renews Leases, if those are hidden. */
+  #lastBackgroundRevision = 0;
+  /** True if a change from before the first event has arrived after the key list. */
+  #hasLateChanges = false;
+  /** The store's history before this revision is compacted by now. */
+  oldestRevision = 1;
   readonly #columnByIndex = new Map<number, number>();
   readonly #columnByRevision = new Map<number, number>();
   /** The changes of the cut links, oldest first. */
@@ -87,17 +97,33 @@ export class EventStore {
   }
 
   /** Adds the initial key list, whose revisions become columns to the left of the first event. */
-  addListedKeys(keys: readonly ListedKey[]): void {
+  addListedKeys(keys: readonly ListedKey[], listedRevision: number): void {
+    this.#listedRevision = listedRevision;
     this.keyHistories.addListedKeys(keys);
-    const first = this.#columns.find(({ revision }) => revision !== undefined)?.revision;
-    const precedesEvents = (revision: number): boolean => first === undefined || revision < first;
+    const first = this.#firstRecordedRevision;
     const isUnknown = (revision: number): boolean =>
-      !this.revisions.has(revision) && precedesEvents(revision);
+      !this.revisions.has(revision) && revision < first;
     for (const record of revisionsOf(keys, isUnknown)) this.revisions.set(record.revision, record);
+    this.#buildEarlierColumns();
+  }
+
+  /** Must follow each batch of events. The server's replay of changes races with the key list. */
+  placeLateChanges(): void {
+    if (this.#hasLateChanges) this.#buildEarlierColumns();
+  }
+
+  get #firstRecordedRevision(): number {
+    return this.#columns.find(({ revision }) => revision !== undefined)?.revision ?? Infinity;
+  }
+
+  #buildEarlierColumns(): void {
+    this.#hasLateChanges = false;
+    const first = this.#firstRecordedRevision;
     const past = [...this.revisions.keys()].filter(
       (revision) =>
-        precedesEvents(revision) &&
-        !this.#columnByRevision.has(revision) &&
+        revision < first &&
+        revision <= this.#listedRevision &&
+        (this.#columnByRevision.get(revision) ?? -Infinity) < this.#columnsStart &&
         !this.#isHiddenRevision(revision),
     );
     const older = past.sort((a, b) => b - a).slice(0, maxColumns);
@@ -141,6 +167,20 @@ export class EventStore {
     return 0;
   }
 
+  /**
+   * Returns the store's last known revision before the next column that follows `revision`. Lease
+   * renewals and a restore advance the revision without a column.
+   */
+  revisionBeforeNextColumn(revision: number): number {
+    const start = this.#columnByRevision.get(revision) ?? this.firstColumnNumber;
+    for (let each = start; each < this.nextColumnNumber; each++) {
+      const column = this.column(each);
+      const next = column?.firstRevision ?? column?.revision ?? 0;
+      if (next > revision) return next - 1;
+    }
+    return Math.max(revision, this.#listedRevision, this.#lastBackgroundRevision);
+  }
+
   columnNumberOfEntry(index: number): number | undefined {
     return this.#columnByIndex.get(index);
   }
@@ -178,10 +218,7 @@ export class EventStore {
         this.#onWatchDelivery(event);
         return;
       case 'status':
-        this.hasLog = true;
-        if (this.member(event.member).raftStatuses.length === 0)
-          this.recordingStart = Math.max(this.recordingStart, event.at);
-        recordMemberStatus(this.member(event.member), event);
+        this.#onStatus(event);
         return;
       case 'state': {
         // A state that is derived from a peer's late report can be older than the last one.
@@ -210,6 +247,15 @@ export class EventStore {
         if (request) applyRequestEvent(request, event);
       }
     }
+  }
+
+  #onStatus(event: EventOfType<'status'>): void {
+    this.hasLog = true;
+    if (this.member(event.member).raftStatuses.length === 0)
+      this.recordingStart = Math.max(this.recordingStart, event.at);
+    if (this.#columns.length === 0) this.#startRevision = event.revision;
+    this.oldestRevision = Math.max(this.oldestRevision, event.compacted ?? 0);
+    recordMemberStatus(this.member(event.member), event);
   }
 
   /** Every member reports each change. */
@@ -287,10 +333,11 @@ export class EventStore {
     column.appliedAt = Math.min(at, column.appliedAt ?? at);
     if (revision === undefined || column.revision !== undefined) return;
     // The entry's revisions start after those of the previous entry, which may have no column.
-    const hidden = this.#hiddenRevision <= revision ? this.#hiddenRevision : 0;
-    const before = Math.max(this.revisionUpTo(column.columnNumber - 1), hidden);
+    const hidden = [this.#hiddenRevision, this.#startRevision].filter((it) => it <= revision);
+    const before = Math.max(this.revisionUpTo(column.columnNumber - 1), ...hidden);
     // The entry changed no key.
     if (revision === before) return;
+    this.#startRevision = 0;
     column.revision = revision;
     column.firstRevision = firstRevisionOfEntry(before, revision);
     for (let each = column.firstRevision; each <= revision; each++)
@@ -305,10 +352,14 @@ export class EventStore {
     if (known !== undefined && known.changes.length >= changes.length) return;
     this.revisions.set(revision, { ...known, ...event });
     for (const change of changes) this.keyHistories.addChange(revision, change);
-    if (this.hasLog || this.#columnByRevision.has(revision) || this.#isHiddenRevision(revision))
-      return;
-    const column = this.#addColumn({ revision, at, appliedAt: at });
-    this.#columnByRevision.set(revision, column.columnNumber);
+    if (this.#isHiddenRevision(revision))
+      this.#lastBackgroundRevision = Math.max(this.#lastBackgroundRevision, revision);
+    else if (revision <= this.#listedRevision && revision < this.#firstRecordedRevision)
+      this.#hasLateChanges = true;
+    else if (!this.hasLog && !this.#columnByRevision.has(revision)) {
+      const column = this.#addColumn({ revision, at, appliedAt: at });
+      this.#columnByRevision.set(revision, column.columnNumber);
+    }
   }
 
   #onWatchDelivery({ revision, ids, more, at }: EventOfType<'delivered'>): void {

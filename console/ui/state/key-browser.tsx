@@ -13,6 +13,8 @@ export class KeyBrowserState {
   readonly firstVisibleRow = signal(0);
   /** The row that has the keyboard cursor. */
   readonly highlightedKey = signal<string | undefined>(undefined);
+  /** True if the last rows came from an outdated list, so that they must be rendered again. */
+  isStale = false;
   #cache = { id: '', filter: '', at: -Infinity, list: [] as readonly KeyListItem[] };
 
   /**
@@ -20,12 +22,13 @@ export class KeyBrowserState {
    */
   visibleRows(eventStore: EventStore, revision: number, rows: number): readonly KeyListItem[] {
     const filter = this.filter.value ?? '';
-    const id = `${filter} ${revision} ${eventStore.keyHistories.keys.size}`;
+    const id = `${filter} ${revision} ${eventStore.keyHistories.keys.size} ${eventStore.oldestRevision}`;
     const isFresh = performance.now() - this.#cache.at < refreshIntervalMs;
     if (this.#cache.id !== id && !(isFresh && this.#cache.filter === filter)) {
       const list = listMatchingKeys(eventStore, revision, filter);
       this.#cache = { id, filter, at: performance.now(), list };
     }
+    this.isStale = this.#cache.id !== id;
     return this.#cache.list.slice(this.firstVisibleRow.value, this.firstVisibleRow.value + rows);
   }
 
@@ -42,6 +45,7 @@ export class KeyBrowserState {
   }
 
   open(filter: string | undefined): void {
+    this.isStale = false;
     this.firstVisibleRow.value = 0;
     this.highlightedKey.value = undefined;
     this.filter.value = filter;

@@ -20,8 +20,13 @@ export interface Playhead {
   readonly position: number;
   /** The number of columns that are drawn as one. */
   readonly groupSize: number;
-  /** The last applied revision. */
+  /** The revision of the last applied column. */
   readonly revision: number;
+  /**
+   * The revision at which keys are read. It includes the writes that follow `revision` without a
+   * column, after which a quiet server may have compacted `revision` itself.
+   */
+  readonly storeRevision: number;
   /** The request that is being narrated. */
   readonly narrated: RequestPosition | undefined;
 }

@@ -69,13 +69,32 @@ const groupSizeFor = (density: number): number =>
 /** Before the first event, playback shows older revisions, which have an order but no timestamps. */
 const isBeforeFirstEvent = (realTime: Time): boolean => realTime === 0;
 
+type Moment = Pick<Playhead, 'realTime' | 'position' | 'revision' | 'storeRevision'>;
+
+export function momentAt({ eventStore, schedule }: PlaybackData, playbackTime: number): Moment {
+  const isEarlier = playbackTime < schedule.start;
+  const realTime = isEarlier ? 0 : schedule.realTimeAt(playbackTime);
+  const position = positionAt(schedule, playbackTime);
+  const revision = revisionAt(eventStore, Math.ceil(position), realTime);
+  // Between the earlier columns lie writes of which nothing is known.
+  const storeRevision = isEarlier ? revision : eventStore.revisionBeforeNextColumn(revision);
+  return { realTime, position, revision, storeRevision };
+}
+
+/** Without a member's status for that time, only the present compaction revision is known. */
+function compactedAt(eventStore: EventStore, realTime: Time): number {
+  const statuses = statusesAt(eventStore, realTime);
+  if (statuses.length > 0) return Math.max(...statuses.map(({ compacted = 0 }) => compacted));
+  return eventStore.oldestRevision > 1 ? eventStore.oldestRevision : 0;
+}
+
 export function computeFrame(
   { eventStore, schedule }: PlaybackData,
   playbackTime: number,
   view: ViewCapacity,
 ): Frame {
-  const realTime = playbackTime < schedule.start ? 0 : schedule.realTimeAt(playbackTime);
-  const position = positionAt(schedule, playbackTime);
+  const moment = momentAt({ eventStore, schedule }, playbackTime);
+  const { realTime, position } = moment;
   const density = densityAt(schedule, playbackTime);
   const groupSize = groupSizeFor(density);
   const first = Math.max(
@@ -83,27 +102,21 @@ export function computeFrame(
     Math.floor(position - view.columns * density),
   );
   const narrated = requestPositionAt(eventStore, schedule, playbackTime);
-  const revision = revisionAt(eventStore, Math.ceil(position), realTime);
-  const context = { playbackTime, realTime, position, first, groupSize, revision, narrated, view };
+  const context = { ...moment, playbackTime, first, groupSize, narrated, view };
   const columns = columnsAt(eventStore, context);
   const { rows, others } = rowsAt(eventStore, schedule, context);
   return {
+    ...moment,
     playbackTime,
-    realTime,
-    position,
     density,
     groupSize,
-    revision,
     columns,
     rows,
     others,
     watchers: watchersAt(eventStore, { realTime, columns, rows }, view.watchers),
     members: membersAt(eventStore, realTime),
     narrated,
-    compacted: Math.max(
-      0,
-      ...statusesAt(eventStore, realTime).map(({ compacted = 0 }) => compacted),
-    ),
+    compacted: compactedAt(eventStore, realTime),
     throughput: throughputAt(eventStore, realTime),
     deaths: deathsAt(eventStore, columns, realTime),
     cue: currentOf(schedule.cues, playbackTime),

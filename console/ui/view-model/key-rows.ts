@@ -110,7 +110,7 @@ function rowOf(
   eventStore: EventStore,
   key: string,
   size: number,
-  { revision, first, groupSize }: FrameContext,
+  { storeRevision, first, groupSize }: FrameContext,
 ): TimelineRow {
   const history = eventStore.key(key);
   if (history === undefined) return { key, size, state: undefined, dots: [], spans: [] };
@@ -118,7 +118,7 @@ function rowOf(
   const spans: [number, number][] = [];
   let from: number | undefined;
   // Changes beyond the left edge only determine whether the key exists there.
-  const last = lastIndexAtMost(history.states, revision, (state) => state.revision);
+  const last = lastIndexAtMost(history.states, storeRevision, (state) => state.revision);
   for (let index = last; index >= 0; index--) {
     const state = history.states[index];
     if (state === undefined) break;
@@ -138,7 +138,7 @@ function rowOf(
     from = isDeletion ? undefined : (from ?? columnNumber);
   }
   if (from !== undefined) spans.push([from, Infinity]);
-  return { key, size, state: stateAt(history, revision), dots, spans };
+  return { key, size, state: stateAt(history, storeRevision), dots, spans };
 }
 
 /** Builds one row for a key prefix, with a dot wherever any key under it changed. */
@@ -167,7 +167,7 @@ function othersAt(eventStore: EventStore, rows: readonly TimelineRow[], context:
     return count > 0 ? { ...dot, changes: count } : [];
   });
   const existingCount = rows.filter(({ state }) => state !== undefined).length;
-  const count = Math.max(0, eventStore.keyHistories.countAt(context.revision) - existingCount);
+  const count = Math.max(0, eventStore.keyHistories.countAt(context.storeRevision) - existingCount);
   return { count, last, dots };
 }
 

@@ -9,11 +9,16 @@ export interface KeyRevision {
   readonly revision: number;
 }
 
-/** Returns the display name of the user who wrote a revision, if it is known. */
-export function writerOf({ authors, requests }: EventStore, revision: number): string | undefined {
+/** Returns the user who wrote a revision. The name does not depend on what was recorded. */
+export function userOf({ authors }: EventStore, revision: number): string | undefined {
   const author = authors.get(revision);
-  const request = requests.get(author?.request ?? '');
-  return request ? requesterName(request) : author && shortUserName(author.user);
+  return author && shortUserName(author.user);
+}
+
+/** Like `userOf`, but names a recorded command of the administrator after its client. */
+export function writerOf(eventStore: EventStore, revision: number): string | undefined {
+  const request = eventStore.requests.get(eventStore.authors.get(revision)?.request ?? '');
+  return request ? requesterName(request) : userOf(eventStore, revision);
 }
 
 /** Returns the change that a built-in controller responded to by writing this revision. */

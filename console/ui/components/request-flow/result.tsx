@@ -6,11 +6,20 @@ import { deliverySeconds } from '../timeline/keys.tsx';
 import { KeyLabel, Label } from '../labels.tsx';
 import { formatBytes } from '../../../../runtime/text/format-bytes.ts';
 
+const maxDigits = 7;
+
+/** After a restore, revisions have 15 digits, and their circle would cover the logs. */
+function shortenRevision(revision: number): string {
+  const digits = String(revision);
+  return digits.length <= maxDigits ? digits : `…${digits.slice(1 - maxDigits)}`;
+}
+
 export function FlowResult(context: FlowContext) {
   const { flow, frame } = context;
   const hasNewRevision = frame.columns.some((each) => each.isNarrated && each.isApplied);
   const isShown = hasNewRevision && (frame.narrated?.opacity ?? 0) > 0.2;
-  const digits = String(frame.revision).length;
+  const label = shortenRevision(isShown ? frame.revision : frame.storeRevision);
+  const digits = label.length;
   const radius = Math.max(26, digits * flow.fontSize * 0.36 + 8);
   return (
     <g>
@@ -33,7 +42,7 @@ export function FlowResult(context: FlowContext) {
         font-size={flow.fontSize + (digits > 3 ? 0 : 5)}
         text-anchor="middle"
       >
-        {frame.revision}
+        {label}
       </text>
       <Watchers {...context} />
       <FlowKeyTable {...context} />

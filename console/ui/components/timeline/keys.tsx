@@ -5,7 +5,7 @@ import type { KeyState } from '../../state/records.ts';
 import type { Dot, TimelineRow } from '../../view-model/key-rows.ts';
 import { shortKey } from '../../captions/format.ts';
 import { keyOfRequest } from '../../captions/requests.ts';
-import { writerOf } from '../../view-model/writers.ts';
+import { userOf, writerOf } from '../../view-model/writers.ts';
 import { conflictingRevision, type TimelineContext } from '../context.tsx';
 import type { Layout } from '../../view-model/timeline-layout.ts';
 import { KeyLabel, Label, truncateToWidth, widthOf } from '../labels.tsx';
@@ -82,6 +82,9 @@ function KeyRow(context: RowProps) {
       </g>
       <Dots {...context} />
       {state && <RowNote layout={layout} y={y} text={describeValue(app, state)} />}
+      {!state && app.keyFilter.value !== undefined && (
+        <RowNote layout={layout} y={y} text="deleted" />
+      )}
     </g>
   );
 }
@@ -142,7 +145,7 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
           opacity={fade(dot.columnNumber)}
           onClick={app.keyOpener(key, dot.revision)}
         >
-          <title>{`revision ${dot.revision}${dot.isDeletion ? ', deleted' : ''}, by ${writerOf(app.scheduler.eventStore, dot.revision) ?? 'an unknown user'}`}</title>
+          <title>{`revision ${dot.revision}${dot.isDeletion ? ', deleted' : ''}, by ${userOf(app.scheduler.eventStore, dot.revision) ?? 'an unknown user'}`}</title>
         </circle>
       ))}
     </>

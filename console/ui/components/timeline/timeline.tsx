@@ -24,7 +24,7 @@ export function Timeline({ app }: { readonly app: AppState }) {
   const { nowX, markerYs, watcherYs, rulerY, pad } = layout;
   const top = (watcherYs[0] ?? rulerY) - 14;
   return (
-    <Diagram app={app} label={`Store at revision ${frame.revision}`}>
+    <Diagram app={app} label={`Store at revision ${frame.storeRevision}`}>
       <rect
         class="grab"
         x={pad}

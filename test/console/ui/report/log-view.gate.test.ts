@@ -1,5 +1,5 @@
-// Tests the folding of repeated requests, and the comparison of two runs.
-import { groupRepeats, requestsOnlyIn } from '../../../../console/ui/report/log-view.ts';
+// Tests the heading of a request, the folding of repeated requests, and the comparison of two runs.
+import { groupRepeats, headingOf, requestsOnlyIn } from '../../../../console/ui/report/log-view.ts';
 
 it.each([
   ['aaa', 'a a a'],
@@ -11,6 +11,18 @@ it.each([
   const groups = groupRepeats([...names].map((name) => ({ name, time: '1' })));
   const labels = groups.map((group) => `${group.length > 1 ? group.length : ''}${group[0].name}`);
   expect(labels.join(' ')).toBe(expected);
+});
+
+it.each([
+  [{ path: '/version?timeout=32s', code: 401 }, 'get /version: 401 after 2.0 ms'],
+  [{ verb: 'list', resource: 'pods', kind: 'Pod', code: 200 }, 'list Pod: 200 after 2.0 ms'],
+  [
+    { resource: 'pods', subresource: 'log', name: 'web', code: 404, reason: 'NotFound' },
+    'get pods/log web: 404 NotFound after 2.0 ms',
+  ],
+])('gives the request %j the heading %s', (fields, heading) => {
+  const empty = { kind: '', resource: '', subresource: '', name: '', path: '' };
+  expect(headingOf({ id: 1, verb: 'get', durationMs: 2, ...empty, ...fields })).toBe(heading);
 });
 
 it('finds the requests that the other run never made, whatever their result and generated name', () => {

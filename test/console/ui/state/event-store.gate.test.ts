@@ -54,6 +54,38 @@ describe('entries and revisions', () => {
     expect(memory.columnNumberOfRevision(500)).toBeUndefined();
   });
 
+  test('the first recorded entry does not claim the revisions from before the recording', () => {
+    const memory = new EventStore(true);
+    memory.addListedKeys([{ ...put('/registry/pods/a'), create: 12, mod: 12 }], 39);
+    memory.handleEvent({ type: 'status', at: 1, member, revision: 39 });
+    memory.handleEvent(entry(50, 2));
+    memory.handleEvent({ type: 'applied', at: 3, member, index: 50, revision: 40 });
+    expect(memory.column(0)).toMatchObject({ firstRevision: 40, revision: 40 });
+    expect(memory.revisionBeforeNextColumn(12)).toBe(39);
+  });
+
+  test('a Lease renewal advances the revision at which keys are read', () => {
+    const memory = new EventStore(true);
+    const renewal = { ...put('/registry/leases/default/a'), version: 2 };
+    memory.handleEvent(changed(7, '/registry/pods/a'));
+    memory.handleEvent({ ...changed(8, renewal.key), changes: [renewal] });
+    expect(memory.nextColumnNumber).toBe(1);
+    expect(memory.revisionBeforeNextColumn(7)).toBe(8);
+  });
+
+  test('counts a key that was created again, if its changes arrive after the key list', () => {
+    const key = '/registry/pods/a';
+    const memory = new EventStore();
+    memory.addListedKeys([{ ...put(key), create: 7, mod: 7 }], 7);
+    const counts = () => [4, 5, 6, 7].map((revision) => memory.keyHistories.countAt(revision));
+    expect(counts()).toEqual([0, 0, 0, 1]);
+    memory.handleEvent(changed(5, key));
+    memory.handleEvent({ ...changed(6, key), changes: [{ ...put(key), type: 'delete' }] });
+    memory.handleEvent(changed(7, key));
+    expect(counts()).toEqual([0, 1, 0, 1]);
+    expect(memory.key(key).exists).toBe(true);
+  });
+
   test('an entry that changes no key has no revision', () => {
     const memory = storeEvents(
       entry(1, 1),

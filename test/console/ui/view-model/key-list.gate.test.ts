@@ -6,6 +6,7 @@ const map = '/registry/configmaps/pods/a';
 const eventStore = new EventStore();
 eventStore.addListedKeys(
   [map, ...pods].map((key) => ({ key, bytes: 1, create: 1, mod: 1, version: 1, summary: '' })),
+  1,
 );
 
 it.each([
@@ -18,4 +19,25 @@ it.each([
   ['/registry/secrets/', []],
 ])('listMatchingKeys finds for %s the rows %j', (filter, keys) => {
   expect(listMatchingKeys(eventStore, 1, filter).map(({ key }) => key)).toEqual(keys);
+});
+
+it('listMatchingKeys lists deleted keys last, leaves them out of sums, and drops compacted ones', () => {
+  const store = new EventStore();
+  const deleted = '/registry/pods/shop/a';
+  for (const key of [deleted, ...pods])
+    store.keyHistories.addChange(2, { key, type: 'put', bytes: 10, version: 1, summary: '' });
+  store.keyHistories.addChange(3, {
+    key: deleted,
+    type: 'delete',
+    bytes: 0,
+    version: 0,
+    summary: '',
+  });
+  expect(listMatchingKeys(store, 3, 'shop/a')).toEqual([{ key: deleted, count: 0, bytes: 0 }]);
+  expect(listMatchingKeys(store, 3, 'pods/shop/').at(-1).key).toBe(deleted);
+  expect(listMatchingKeys(store, 3, 'pods/')).toEqual([
+    { key: '/registry/pods/shop/', count: 50, bytes: 500 },
+  ]);
+  store.oldestRevision = 3;
+  expect(listMatchingKeys(store, 3, 'shop/a')).toEqual([]);
 });
