@@ -100,9 +100,9 @@ const nodeOnlyFiles = [
  */
 const checksumFile = 'store/backend/crc32c.ts';
 
-/** The server loads these on demand, for sockets and data directories. Leaving them out saves space. */
+/** The server loads these on demand, for sockets and files. Leaving them out saves space. */
 const omittedModules =
-  /\/(?:etcd-api\.ts|check-encryption\.ts|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
+  /\/(?:etcd-api\.ts|check-encryption\.ts|\w+-config-reloader\.ts|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
 
 /** Returns the path of a module's stand-in, which may not exist. */
 const standInOf = (/** @type {string} */ name) =>
