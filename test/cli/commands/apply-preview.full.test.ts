@@ -8,6 +8,7 @@ import {
   checkHistory,
   checkPreviews,
   emptiedListHistories,
+  emptiedMapHistory,
   previewedKinds,
   widgetCrd,
 } from './preview-histories.ts';
@@ -21,12 +22,20 @@ function isServerBug(stderr, { spec }) {
   return field !== undefined && (spec[field] === undefined || spec[field]?.length === 0);
 }
 
+/** The same bug stores null for an emptied map without a schema. Returns the object without it. */
+function undoServerBug(stored, previewed) {
+  const { nested, ...free } = stored.spec?.free ?? {};
+  if (nested !== null || previewed.spec?.free?.nested !== undefined) return undefined;
+  return { ...stored, spec: { ...stored.spec, free } };
+}
+
 describeWithRealCluster('on kube-apiserver', () => {
   let cluster;
   const cli = {
     run: (...args) => runCli([...args, '--kubeconfig', cluster.kubeconfigPath]),
     client: () => cluster.client,
     isServerBug,
+    undoServerBug,
     async write(name, manifest) {
       const path = join(dirname(cluster.kubeconfigPath), name);
       await writeFile(path, JSON.stringify(manifest));
@@ -57,4 +66,8 @@ describeWithRealCluster('on kube-apiserver', () => {
       expect(await checkHistory(cli, steps)).toEqual(['equal', 'equal', 'no verdict']);
     },
   );
+
+  it('a move that empties a shared map without a schema has no verdict', async () => {
+    expect(await checkHistory(cli, emptiedMapHistory)).toEqual(['equal', 'equal', 'no verdict']);
+  });
 });

@@ -5,6 +5,7 @@ import {
   checkHistory,
   checkPreviews,
   emptiedListHistories,
+  emptiedMapHistory,
   previewedKinds,
   widgetCrd,
 } from './preview-histories.ts';
@@ -116,4 +117,9 @@ describe('an object that needs an earlier one of its set', () => {
     const objects = [widgetCrd({ size: { ...size, maximum: 1 } }), widget({ size: 2 })];
     expect((await run(objects, 'apply', '--dry-run=server')).code).toBe(1);
   });
+});
+
+it('the previews of a move that empties a shared map without a schema equal the apply', async () => {
+  expect((await cli.apply(widgetCrd())).code).toBe(0);
+  expect(await checkHistory(cli, emptiedMapHistory)).toEqual(['equal', 'equal', 'equal']);
 });

@@ -192,7 +192,7 @@ function applyDiff(object, diff) {
 const errorsOf = ({ stderr }) => stderr.replaceAll(/^Warning: .*\n/gm, '');
 
 /** Returns 'no verdict' if the apply met a bug of the server, and otherwise 'equal'. */
-async function checkApply({ run, write, client, isServerBug }, manifest, flags) {
+async function checkApply({ run, write, client, isServerBug, undoServerBug }, manifest, flags) {
   const file = await write('previewed.yaml', manifest);
   const command = (...words) => run(...words, '-f', file, ...flags.split(' ').filter(Boolean));
   const read = () =>
@@ -227,7 +227,10 @@ async function checkApply({ run, write, client, isServerBug }, manifest, flags) 
     );
     return 'equal';
   }
-  expect(withoutIdentity(JSON.parse(printed.stdout))).toEqual(withoutIdentity(after));
+  const previewed = JSON.parse(printed.stdout);
+  const withoutBug = undoServerBug?.(after, previewed);
+  expect(withoutIdentity(previewed)).toEqual(withoutIdentity(withoutBug ?? after));
+  if (withoutBug !== undefined) return 'no verdict';
   expect(diff.code).toBe(diff.stdout === '' ? 0 : 1);
   const foretold = applyDiff(before && asInDiff(before), diff.stdout);
   // A diff is empty if the last-applied annotation alone raises the generation.
@@ -240,7 +243,7 @@ let objectCount = 0;
 
 /**
  * Returns the result of each apply. `cli` has the methods of `useCli()`. For a server other than
- * frontdesk, it also has `isServerBug(stderr, manifest)`.
+ * frontdesk, it also has `isServerBug(stderr, manifest)` and `undoServerBug(stored, previewed)`.
  */
 export async function checkHistory(cli, steps) {
   const name = `previewed-${++objectCount}`;
@@ -288,3 +291,10 @@ export const emptiedListHistories = [
     { flags: lastFlags, manifest: widget({ size: 1 }) },
   ],
 }));
+
+/** Another manager owns a map without a schema, and the last apply drops all its entries. */
+export const emptiedMapHistory = [
+  { flags: '--field-manager=deployer', manifest: widget({ free: { nested: { a: 'one' } } }) },
+  { flags: '', manifest: widget({ free: { nested: { a: 'two' } } }) },
+  { flags: '--server-side', manifest: widget({ size: 1 }) },
+];
