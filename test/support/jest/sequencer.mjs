@@ -8,7 +8,7 @@ const slow =
   /\.full\.|\/test\/(abandoned-work|contracts|differential|docs|e2e\/members|store\/upgrade|store-simulation)\/|\/(smoke|replace-member-dir)\./;
 
 /** These small files take the longest of all. */
-const slowest = /\/(seeded-learners|stalled-clients)\.full\./;
+const slowest = /\/(abandoned-work\/[\w-]+|docs\/guides|seeded-learners)\.full\./;
 
 /** The slow files have all started when this share of the others has. */
 const slowFilesShare = 0.3;
