@@ -38,6 +38,8 @@ const nodeFlag = { inline: 0, overflow: 0x01, subtree: 0x02 } as const;
 const overflow = { bytes: 24, firstPage: 0, pageCount: 16 } as const;
 /** MDB_db, which describes a tree. */
 export const treeRecord = { bytes: 48, flags: 4, depth: 6, entries: 32, root: 40 } as const;
+/** A tree record counts its branch, leaf and overflow pages at these offsets. */
+const pageCountOffsets = [8, 16, 24];
 const noPage = 0xffff_ffff_ffff_ffffn;
 const metaPageCount = 2;
 const numberBytes = 8;
@@ -182,6 +184,9 @@ export class PageCheck {
     const root = record.readBigUInt64LE(treeRecord.root);
     const depth = record.readUInt16LE(treeRecord.depth);
     if ((root === noPage) !== (depth === 0)) this.writeHazard ??= 'a tree has a wrong depth';
+    // The quota applies to these counts, so a wrong one could reject every write.
+    if (pageCountOffsets.some((at) => readNumber(record, at) > this.#file.lastPage))
+      this.writeHazard ??= 'a tree has more pages than the file';
     const entryCount = root === noPage ? 0 : this.#checkPage(Number(root), depth, walk);
     const expected = readNumber(record, treeRecord.entries);
     if (entryCount !== expected)

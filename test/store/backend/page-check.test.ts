@@ -49,6 +49,8 @@ it.each([
   ['too few overflow pages for a value', (file, at) => file[at.largeValue + 16]--],
   ['an overflow page of another type', (file, at) => (file[at.overflow + 18] = 2)],
   ['a free list with a wrong count', (file, at) => file[at.meta + 80]++],
+  ['a free list with more pages than the file', (file, at) => (file[at.meta + 74] = 0x10)],
+  ['a main tree with more pages than the file', (file, at) => (file[at.meta + 114] = 0x10)],
   ['a last page far beyond the file', (file, at) => (file[at.meta + 149] = 1)],
   ['a last page below one that is in use', (file, at) => file.writeUInt32LE(2, at.meta + 144)],
   ['a tree with another order of keys', (file, at) => (file[at.meta + 100] = 2)],
