@@ -8,21 +8,22 @@ gate_stages=(lint tests gate-tests browser-sample first-start release-sample exa
 
 # The full tier has everything that the gate has, with each sample replaced by the whole.
 full_stages=(
-  lint tests gate-tests full-tests browser editors first-start installed examples
-  mutants release soak chaos stress disk-faults
+  lint tests gate-tests mutants full-tests browser first-start soak editors installed examples
+  stress release disk-faults chaos
 )
 
 # stages_beside STAGE: prints the later stages that may start while this one still runs in the
 # background. Any other stage waits for it, because it would time out or rebuilds the bundle. A
-# stage in the background has a low priority and no timeouts, and uses the time that the others
-# leave.
+# stage in the background uses the time that the others leave. All but `disk-faults`, which needs
+# only one core, have a low priority and no timeouts.
 stages_beside() {
   case $1 in
     lint) echo tests gate-tests ;;
     first-start) echo release-sample examples-sample ;;
-    mutants) echo release ;;
-    soak) echo chaos ;;
-    stress) echo disk-faults ;;
+    mutants) echo full-tests ;;
+    soak) echo editors installed ;;
+    stress) echo release seeded-tests ;;
+    disk-faults) echo chaos ;;
   esac
 }
 
@@ -213,5 +214,5 @@ stage_explore() {
   export PROPERTY_SEED=${PROPERTY_SEED:-$((RANDOM + 2))}
   local hint="To repeat a stage with this seed, run: PROPERTY_SEED=$PROPERTY_SEED .ci/run STAGE"
   echo "$hint"
-  .ci/run seeded-tests soak chaos stress disk-faults || { echo "$hint" && return 1; }
+  .ci/run stress seeded-tests disk-faults chaos soak || { echo "$hint" && return 1; }
 }
