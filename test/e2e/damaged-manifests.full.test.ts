@@ -151,7 +151,7 @@ describe('mutated manifests', () => {
       const work = async (): Promise<void> => {
         for (let item = items.pop(); item !== undefined; item = items.pop()) {
           const { name } = item['metadata'] as { name: string };
-          const path = `${collection}/${name}`;
+          const path = `${collection}/${encodeURIComponent(name)}`;
           const read = await api.get(path);
           const again = await api.put(`${path}?dryRun=All&fieldValidation=Strict`, read.text, {
             headers: { 'Content-Type': 'application/json' },
