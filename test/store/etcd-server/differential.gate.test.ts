@@ -2,11 +2,12 @@
 // except for the cluster and member IDs. A failure prints the preceding requests.
 import type { PartialMessage } from '../../../store/etcd-server/codec.ts';
 import type { Methods, RequestOp, WatchResponse } from '../../../store/etcd-server/messages.ts';
+import { expectFewWithoutVerdict } from '../../support/no-verdict.ts';
 import { describeWithEtcd } from '../../support/programs/describe-with-etcd.ts';
 import { EtcdProcess, etcdVersion } from '../../support/programs/etcd-process.ts';
+import { selectSeeds } from '../../support/seeds.ts';
 import { RawClient } from './raw-client.ts';
 import { runEtcd } from './running-etcd.ts';
-import { selectSeeds } from '../../support/seeds.ts';
 
 type Path = keyof Methods;
 interface Step {
@@ -223,20 +224,33 @@ async function withBoth(run: (etcd: RawClient, ours: RawClient) => Promise<void>
   }
 }
 
+/**
+ * etcd 3.4 checks all puts of a transaction before its ranges. Current releases check the operations
+ * in order, as frontdesk does. Either way, a transaction with both errors fails and has no effect.
+ */
+const reportsPutFirst = (path: Path, theirs, mine): boolean =>
+  etcdVersion()[1] === 4 &&
+  path === 'etcdserverpb.KV/Txn' &&
+  /(lease|key) not found/.test(theirs.failure?.details) &&
+  /mvcc: required revision/.test(mine.failure?.details);
+
 async function play(seed: number, count: number, etcd: RawClient, ours: RawClient): Promise<void> {
   const requests = new Requests(seed);
   const trace: string[] = [];
+  const withoutVerdict: string[] = [];
   for (let i = 0; i < count; i++) {
     const { path, request } = requests.next();
     trace.push(`${path} ${JSON.stringify(plain(request))}`);
     const [theirs, mine] = await Promise.all([etcd.call(path, request), ours.call(path, request)]);
-    if (JSON.stringify(plain(mine)) !== JSON.stringify(plain(theirs))) {
+    if (reportsPutFirst(path, theirs, mine)) withoutVerdict.push(trace[i]);
+    else if (JSON.stringify(plain(mine)) !== JSON.stringify(plain(theirs))) {
       console.error(`seed ${seed}, step ${i}:\n${trace.slice(-12).join('\n')}`);
       expect(plain(mine)).toEqual(plain(theirs));
     }
     const header = (theirs.answer as { header?: { revision: number } } | undefined)?.header;
     requests.revision = Math.max(requests.revision, header?.revision ?? 0);
   }
+  expectFewWithoutVerdict(withoutVerdict, count);
 }
 
 async function history(client: RawClient, from: number, to: number): Promise<unknown[]> {
@@ -256,7 +270,7 @@ async function history(client: RawClient, from: number, to: number): Promise<unk
 }
 
 describeWithEtcd('a real etcd and frontdesk', () => {
-  it.each(selectSeeds(1, 2, 3))(
+  it.each(selectSeeds(1, 2, 3, 21580))(
     'respond identically to random requests (seed %i)',
     async (seed) => {
       await withBoth(async (etcd, ours) => {
