@@ -15,7 +15,8 @@ interface Step {
   readonly request: object;
 }
 
-const isEtcd37 = (etcdVersion()[1] ?? 0) >= 7;
+const [, etcdMinor = 0] = etcdVersion();
+const isEtcd37 = etcdMinor >= 7;
 
 /** Mulberry32: a seed gives the same requests on every machine. */
 function randomOf(seed: number): () => number {
@@ -229,7 +230,7 @@ async function withBoth(run: (etcd: RawClient, ours: RawClient) => Promise<void>
  * in order, as frontdesk does. Either way, a transaction with both errors fails and has no effect.
  */
 const reportsPutFirst = (path: Path, theirs, mine): boolean =>
-  etcdVersion()[1] === 4 &&
+  etcdMinor === 4 &&
   path === 'etcdserverpb.KV/Txn' &&
   /(lease|key) not found/.test(theirs.failure?.details) &&
   /mvcc: required revision/.test(mine.failure?.details);
