@@ -203,7 +203,7 @@ stage_seeded-tests() {
   local files
   files=$(node test/support/list-seeded-tests.ts)
   # shellcheck disable=SC2086 # Each line is a path.
-  run_tests $files
+  npm test --silent -- $files --maxWorkers="$(count_cores)"
 }
 
 # A failure here is a finding, which may have nothing to do with the last change.
