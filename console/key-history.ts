@@ -29,6 +29,8 @@ interface Write extends Pick<HistoryEntry, 'revision' | 'type'> {
 
 const maxChanges = 200;
 const maxBytes = 8 << 20;
+/** Each change repeats its path, so the diff of many fields below one long key can take gigabytes. */
+const maxPathCharacters = 4 << 20;
 
 /**
  * Returns up to 200 of the latest changes up to revision `last`, oldest first. Large values reduce
@@ -89,11 +91,12 @@ function compare(
   const [old, next] = [type === 'created' ? {} : parse(before), parse(after)];
   if (typeof old === 'string') return { changes: [], omission: old };
   if (typeof next === 'string') return { changes: [], omission: next };
-  if (old['kind'] !== 'Secret' && next['kind'] !== 'Secret')
-    return { changes: diffObjects(next['kind'], old, next, limits) };
-  return {
-    changes: [...diffSecretValues(old, next, limits), ...diffObjects('Secret', old, next, limits)],
-  };
+  const isSecret = old['kind'] === 'Secret' || next['kind'] === 'Secret';
+  const changes = isSecret
+    ? [...diffSecretValues(old, next, limits), ...diffObjects('Secret', old, next, limits)]
+    : diffObjects(next['kind'], old, next, limits);
+  const pathCharacters = changes.reduce((sum, { path }) => sum + path.length, 0);
+  return pathCharacters > maxPathCharacters ? { changes: [], omission: 'too-large' } : { changes };
 }
 
 const parse = (value: Value): JsonObject | NonNullable<HistoryEntry['omission']> =>

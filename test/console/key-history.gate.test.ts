@@ -7,8 +7,10 @@ import {
   wholeChangeCaption,
 } from '../../console/ui/captions/selection.ts';
 import { EventStore } from '../../console/ui/state/event-store.ts';
+import { widgetCrd } from '../cli/commands/preview-histories.ts';
 import { seededRandom } from '../store/consensus/raft/simulation.ts';
 import { configmaps, TestServer } from '../support/servers/running-server.ts';
+import { until } from '../support/until.ts';
 import { Viewer } from './viewer.ts';
 
 let server: TestServer;
@@ -105,6 +107,21 @@ it('the whole change has each field and each character, but no value of a Secret
   expect((await readWholeChange('secrets', 'stringData')).toSorted()).toEqual(
     fields.map(([name]) => `+   ${name}: (hidden)`).toSorted(),
   );
+});
+
+it('the whole change of many fields below a long key is reported as too large', async () => {
+  const widgets = '/apis/example.com/v1/namespaces/default/widgets';
+  await server.api.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', widgetCrd());
+  await until(async () => (await server.api.get(widgets)).code === 200);
+  const filledWith = (item: number) => ({
+    apiVersion: 'example.com/v1',
+    kind: 'Widget',
+    spec: { free: { ['k'.repeat(10_000)]: Array(1000).fill(item) } },
+  });
+  const [, revision] = await writeTwice(widgets, 'wide', filledWith(0), filledWith(1));
+  const key = '/registry/example.com/widgets/default/wide';
+  const { history } = await viewer.json<KeyResponse>(`/key?key=${key}&whole=1`);
+  expect(history.at(-1)).toEqual({ revision, type: 'updated', changes: [], omission: 'too-large' });
 });
 
 it('a history gives a user one name, although only one of the requests was recorded', async () => {
