@@ -61,12 +61,19 @@ export class LessonProgress {
     return this.step === undefined && this.position.skipped.length < this.lesson.steps.length / 2;
   }
 
-  /** Waits after the end of the step's command. Resolves to false if the step is still not done. */
-  async waitForResult(delay: (ms: number) => Promise<void>): Promise<boolean> {
+  /**
+   * Waits after the end of the step's command. Resolves to false if the step is still not done.
+   * @param isOpen A lesson that the learner has left gets no events, so its members never seem to start.
+   */
+  async waitForResult(
+    delay: (ms: number) => Promise<void>,
+    isOpen: () => boolean,
+  ): Promise<boolean> {
     const { position } = this;
     await delay(2 * eventsDelayMs);
     if (this.isUnderway) await delay(resultDelayMs);
-    while (this.#isClusterStarting && this.position === position) await delay(resultDelayMs);
+    while (isOpen() && this.#isClusterStarting && this.position === position)
+      await delay(resultDelayMs);
     return this.position !== position;
   }
 

@@ -313,7 +313,9 @@ export class LessonsState {
 
   async #noteMissingResult(progress: LessonProgress): Promise<void> {
     const { position } = progress;
-    if (!(await progress.waitForResult(delay))) this.#missedPosition.value = position;
+    const isOpen = (): boolean => this.#progress === progress;
+    const hasResult = await progress.waitForResult(delay, isOpen);
+    if (!hasResult && isOpen()) this.#missedPosition.value = position;
   }
 
   /** No precondition covers the files and variables of a terminal, which can make a command fail. */

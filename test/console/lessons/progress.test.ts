@@ -154,13 +154,16 @@ describe('after the command that starts the new member of lesson 18', () => {
     list(false);
     emit({ type: 'state', member, state: 'starting' });
     let elapsedMs = 0;
-    return follower.progress.waitForResult(async (ms) => {
-      elapsedMs += ms;
-      if (elapsedMs < 60_000) return;
-      list(state === 'running');
-      emit({ type: 'state', member, state });
-      expect(follower.progress.position.step).toBe(state === 'running' ? 6 : 5);
-    });
+    return follower.progress.waitForResult(
+      async (ms) => {
+        elapsedMs += ms;
+        if (elapsedMs < 60_000) return;
+        list(state === 'running');
+        emit({ type: 'state', member, state });
+        expect(follower.progress.position.step).toBe(state === 'running' ? 6 : 5);
+      },
+      () => true,
+    );
   }
 
   it('a slow start is not a missing result', async () => {
@@ -169,6 +172,15 @@ describe('after the command that starts the new member of lesson 18', () => {
 
   it('a failed start is a missing result', async () => {
     expect(await waitForStart('down')).toBe(false);
+  });
+
+  it('the wait ends when the learner leaves the lesson', async () => {
+    const { follower, emit } = open(18, 6);
+    emit({ type: 'state', member: 'member-3', state: 'starting' });
+    let delayCount = 0;
+    const delay = async () => expect(++delayCount).toBeLessThan(10);
+    expect(await follower.progress.waitForResult(delay, () => delayCount < 5)).toBe(false);
+    expect(delayCount).toBe(5);
   });
 });
 
