@@ -7,6 +7,10 @@ const maxShare = 0.05;
 
 /** @param cases Describes each case that had no verdict, out of `totalCount`. */
 export function expectFewWithoutVerdict(cases: readonly unknown[], totalCount: number): void {
+  if (cases.length > 0)
+    process.stderr.write(
+      `No verdict for ${cases.length} of ${totalCount} cases: ${expect.getState().currentTestName}\n`,
+    );
   const tooManyWithoutVerdict = cases.length > maxShare * totalCount ? cases : [];
   expect({ totalCount, tooManyWithoutVerdict }).toEqual({ totalCount, tooManyWithoutVerdict: [] });
 }

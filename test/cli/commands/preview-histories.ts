@@ -229,14 +229,14 @@ async function checkApply({ run, write, client, isServerBug, undoServerBug }, ma
   }
   const previewed = JSON.parse(printed.stdout);
   const withoutBug = undoServerBug?.(after, previewed);
-  expect(withoutIdentity(previewed)).toEqual(withoutIdentity(withoutBug ?? after));
-  if (withoutBug !== undefined) return 'no verdict';
+  const expected = withoutBug ?? after;
+  expect(withoutIdentity(previewed)).toEqual(withoutIdentity(expected));
   expect(diff.code).toBe(diff.stdout === '' ? 0 : 1);
   const foretold = applyDiff(before && asInDiff(before), diff.stdout);
   // A diff is empty if the last-applied annotation alone raises the generation.
   if (diff.stdout === '') foretold.metadata.generation = after.metadata.generation;
-  expect(withoutIdentity(foretold)).toEqual(withoutIdentity(asInDiff(after)));
-  return 'equal';
+  expect(withoutIdentity(foretold)).toEqual(withoutIdentity(asInDiff(expected)));
+  return withoutBug === undefined ? 'equal' : 'no verdict';
 }
 
 let objectCount = 0;
