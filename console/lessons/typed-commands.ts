@@ -22,7 +22,10 @@ function listFlags(command: string): string[] {
   return flags.map((flag) => splitWords(flag).join(''));
 }
 
-/** Returns a form for comparison, in which each command of the line ends with its flags, in order. */
+/**
+ * Returns a form that serves only for comparison. It has no spaces or quotes, and the given flags
+ * move to the end of their command, so that their order in the line does not matter.
+ */
 function normalize(line: string, flags: readonly string[]): string {
   const moveToEnd = (text: string, flag: string): string =>
     text.includes(flag) ? text.replace(flag, '') + flag : text;

@@ -5,15 +5,17 @@ const field = String.raw`(?:\.\w+)+`;
 
 /** Each pattern matches a whole action of a Go template. */
 const translations: readonly (readonly [pattern: RegExp, jsonPath: string])[] = [
-  [new RegExp(String.raw`^(?:${field}|end|"[^"]*")$`), '$&'],
-  [new RegExp(`^range (${field})$`), 'range $1[*]'],
-  [new RegExp(String.raw`^index (${field}) (\d+)$`), '$1[$2]'],
-  [new RegExp(String.raw`^\(index (${field}) (\d+)\)(${field})$`), '$1[$2]$3'],
+  [new RegExp(String.raw`^(?:${field}|end|"[^"]*")$`), '$&'], // .spec.type, end and "text" stay as they are.
+  [new RegExp(`^range (${field})$`), 'range $1[*]'], // range .items
+  [new RegExp(String.raw`^index (${field}) (\d+)$`), '$1[$2]'], // index .items 0
+  [new RegExp(String.raw`^\(index (${field}) (\d+)\)(${field})$`), '$1[$2]$3'], // (index .spec.ports 0).nodePort
 ];
 
 function translateAction(action: string): string | undefined {
   const translation = translations.find(([pattern]) => pattern.test(action));
-  return translation && `{${action.replace(...translation)}}`;
+  if (translation === undefined) return undefined;
+  const [pattern, jsonPath] = translation;
+  return `{${action.replace(pattern, jsonPath)}}`;
 }
 
 /** Returns undefined if the template has no equivalent. */
