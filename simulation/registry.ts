@@ -12,6 +12,7 @@ import { createAutoscaler } from '../controllers/autoscaler/autoscaler.ts';
 import { disruptionController } from '../controllers/disruption.ts';
 import { endpointSliceController } from '../controllers/endpoints/endpoint-slices.ts';
 import { createEndpointsController } from '../controllers/endpoints/endpoints.ts';
+import { mirroringController } from '../controllers/endpoints/mirroring.ts';
 import { claimBinder, volumeReleaser } from '../controllers/volumes/binder.ts';
 import { ephemeralVolumeController } from '../controllers/volumes/ephemeral.ts';
 import { cronJobController } from '../controllers/workloads/cron-job/cron-job.ts';
@@ -64,6 +65,7 @@ export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'cronjob-controller', reconcilers: [cronJobController] },
   { name: 'endpoints-controller', reconcilers: [createEndpointsController] },
   { name: 'endpointslice-controller', reconcilers: [endpointSliceController] },
+  { name: 'endpointslice-mirroring-controller', reconcilers: [mirroringController] },
   { name: 'service-lb-controller', reconcilers: [loadBalancerController] },
   { name: 'ingress-controller', reconcilers: [ingressController], seeds: ingressSeeds },
   { name: 'persistentvolume-binder-controller', reconcilers: [claimBinder, volumeReleaser] },

@@ -6,13 +6,19 @@ import {
   isPodReady,
   isTerminating,
   type Objects,
+  type Observed,
   type Pod,
 } from '../../apiserver/kinds/objects.ts';
 import { watch } from '../framework/reconcile/reconciler.ts';
 
 export type Service = Objects['Service'];
 
-export type Port = { name: string; port: number; protocol: string; appProtocol?: string };
+export type Port = {
+  name: string;
+  port: number;
+  protocol: string;
+  appProtocol?: string | undefined;
+};
 
 export interface Backend {
   readonly pod: Pod;
@@ -93,6 +99,6 @@ function resolvePorts({ spec }: Service, pod: Pod): Port[] {
   });
 }
 
-/** Nothing can be created in such a namespace, and its Services are about to be deleted. */
-export const isInTerminatingNamespace = ({ metadata }: Service, cluster: ClusterView): boolean =>
+/** Nothing can be created in such a namespace, and its objects are about to be deleted. */
+export const isInTerminatingNamespace = ({ metadata }: Observed, cluster: ClusterView): boolean =>
   cluster.get('Namespace', undefined, metadata.namespace ?? '')?.status?.phase === 'Terminating';

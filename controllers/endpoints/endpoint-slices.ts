@@ -1,7 +1,7 @@
 // The EndpointSlice controller. An endpoint stays in its slice, so one change rewrites one slice.
 import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
-import { keyFor, keyOf } from '../../apiserver/apimachinery/object-key.ts';
-import type { ClusterView, Index } from '../framework/reconcile/object-cache.ts';
+import { keyOf } from '../../apiserver/apimachinery/object-key.ts';
+import type { ClusterView } from '../framework/reconcile/object-cache.ts';
 import {
   controllerReference,
   isPodReady,
@@ -29,21 +29,13 @@ import {
   type BackendGroup,
   type Service,
 } from './backends.ts';
+import { indexByService, listOf, sliceLabels, type Slice, type SliceContent } from './slices.ts';
 
-type Slice = Objects['EndpointSlice'];
 type Endpoint = Slice['endpoints'][number];
-type Content = Pick<Slice, 'addressType' | 'ports' | 'endpoints'>;
 
-const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
-const serviceNameLabel = 'kubernetes.io/service-name';
 const manager = 'endpointslice-controller.k8s.io';
+const byService = indexByService(manager);
 const maxEndpointsPerSlice = 100;
-
-/** As in Kubernetes, a Service's slices are found by their labels, whatever their owner is. */
-const byService: Index<Slice> = ({ metadata: { namespace, labels = {} } }) => {
-  const name = labels[serviceNameLabel];
-  return name !== undefined && labels[managedByLabel] === manager ? [keyFor(namespace, name)] : [];
-};
 
 const isOwnedBy = ({ metadata }: Slice, service: Service): boolean =>
   metadata.ownerReferences?.some(({ uid }) => uid === service.metadata.uid) === true;
@@ -72,9 +64,6 @@ function buildEndpoint(
     ...(hasHints && { hints }),
   };
 }
-
-/** An empty list is stored as null. */
-const listOf = <T>(list: T[] | null | undefined): T[] => list ?? [];
 
 /**
  * Distributes a group over the slices that have its ports, and then over new ones. In the result,
@@ -116,7 +105,7 @@ function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): 
   // A Service that is being deleted may be orphaning its slices, which must then stay.
   const unowned = labelled.filter((slice) => !isOwnedBy(slice, service) && !isTerminating(service));
   const unused = new Set(existing);
-  const wanted: [Slice | undefined, Content][] = [];
+  const wanted: [Slice | undefined, SliceContent][] = [];
   for (const addressType of service.spec.ipFamilies ?? ['IPv4']) {
     const slices = existing.filter((slice) => slice.addressType === addressType);
     const contents = groupBackends(service, addressType, cluster).flatMap((group) =>
@@ -144,15 +133,11 @@ function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): 
 function writeSlice(
   service: Service,
   old: Slice | undefined,
-  { addressType, ports = [], endpoints }: Content,
+  { addressType, ports = [], endpoints }: SliceContent,
   now: string,
 ): Write | undefined {
   const { namespace = '', name } = service.metadata;
-  const labels = {
-    ...inheritedLabels(service),
-    [serviceNameLabel]: name,
-    [managedByLabel]: manager,
-  };
+  const labels = { ...inheritedLabels(service), ...sliceLabels(name, manager) };
   const current = [old?.metadata.labels ?? {}, listOf(old?.ports), listOf(old?.endpoints)];
   if (semanticDeepEqual(current, [labels, ports, endpoints])) return undefined;
   const annotations = { ...old?.metadata.annotations, [triggerTimeAnnotation]: now };

@@ -1,5 +1,6 @@
 import { endpointSliceController } from '../../controllers/endpoints/endpoint-slices.ts';
 import { createEndpointsController } from '../../controllers/endpoints/endpoints.ts';
+import { mirroringController } from '../../controllers/endpoints/mirroring.ts';
 import { reconcile } from '../support/servers/reconcile.ts';
 import { deployment, ownedPod, service, summarize } from '../support/objects/workloads.ts';
 
@@ -90,4 +91,84 @@ test('trafficDistribution gives hints to ready endpoints', () => {
     undefined,
     { forNodes: [{ name: 'node-1' }] },
   ]);
+});
+
+describe('the mirroring controller', () => {
+  const manual = service('web', { selector: undefined });
+  const [http, dns] = [
+    { name: 'http', port: 80, protocol: 'TCP' },
+    { name: 'dns', port: 53, protocol: 'UDP' },
+  ];
+  const at = (...ips) => ips.map((ip) => ({ ip }));
+  const endpoints = (subsets, metadata = {}) => ({
+    apiVersion: 'v1',
+    kind: 'Endpoints',
+    metadata: { name: 'web', ...metadata },
+    subsets,
+  });
+  const subsets = [{ addresses: at('192.0.2.1'), ports: [http] }];
+  const mirror = (...objects) => reconcile(mirroringController, objects);
+  const storedSlice = () => {
+    const [{ object }] = mirror(endpoints(subsets), manual).writes;
+    return { ...object, metadata: { ...object.metadata, name: 's' } };
+  };
+  const describeSlice = ({ object }) =>
+    [
+      object.addressType,
+      ...object.ports.map(({ name }) => name),
+      ...object.endpoints.map(({ addresses, conditions }) => `${addresses}=${conditions.ready}`),
+    ].join(' ');
+
+  test.each([
+    [
+      'joins the ports that have the same addresses',
+      [...subsets, { addresses: at('192.0.2.1'), ports: [dns] }],
+      ['IPv4 http dns 192.0.2.1=true'],
+    ],
+    [
+      'counts an address as unready if any subset of its port does',
+      [
+        { addresses: at('192.0.2.1'), ports: [http, dns] },
+        { notReadyAddresses: at('192.0.2.1'), ports: [http] },
+      ],
+      ['IPv4 http 192.0.2.1=false', 'IPv4 dns 192.0.2.1=true'],
+    ],
+    [
+      'writes canonical addresses, in a slice for each family',
+      [{ addresses: at('192.000.002.001', '2001:DB8:0::1') }],
+      ['IPv4 192.0.2.1=true', 'IPv6 2001:db8::1=true'],
+    ],
+    ['writes no slice without addresses', [], []],
+  ])('%s', (_, given, expected) => {
+    expect(mirror(endpoints(given), manual).writes.map(describeSlice)).toEqual(expected);
+  });
+
+  test('keeps 1,000 addresses of a subset, drops unready ones first, and warns', () => {
+    const addresses = backends(1000).map(({ status }) => ({ ip: status.podIP }));
+    const large = endpoints([{ addresses, notReadyAddresses: at('1.1.1.1') }]);
+    const { writes, events } = mirror(large, manual);
+    const readiness = writes[0].object.endpoints.map(({ conditions }) => conditions.ready);
+    expect(readiness).toEqual(Array(1000).fill(true));
+    expect(events).toEqual([expect.stringMatching(/^TooManyAddresses.* 1 addresses were skipped/)]);
+  });
+
+  const skipped = { labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } };
+  const lock = { annotations: { 'control-plane.alpha.kubernetes.io/leader': '{}' } };
+  test.each([
+    ['nothing has changed', [endpoints(subsets), manual], []],
+    ['the port changes', [endpoints([{ ...subsets[0], ports: [dns] }]), manual], ['update s']],
+    [
+      'an annotation is added',
+      [endpoints(subsets, { annotations: { a: '' } }), manual],
+      ['update s'],
+    ],
+    ['the Endpoints are recreated', [endpoints(subsets, { uid: 'new' }), manual], ['update s']],
+    ['the Endpoints are deleted', [manual], ['delete s']],
+    ['the Service is deleted', [endpoints(subsets)], ['delete s']],
+    ['the Service gets a selector', [endpoints(subsets), web], ['delete s']],
+    ['the Endpoints opt out', [endpoints(subsets, skipped), manual], ['delete s']],
+    ['the Endpoints are a lock', [endpoints(subsets, lock), manual], ['delete s']],
+  ])('has the right writes for its slice if %s', (_, objects, expected) => {
+    expect(summarize(mirror(...objects, storedSlice()))).toEqual(expected);
+  });
 });

@@ -14,6 +14,7 @@ const comparedControllers = [
   'disruption-controller',
   'endpoints-controller',
   'endpointslice-controller',
+  'endpointslice-mirroring-controller',
   'ephemeral-volume-controller',
   'horizontal-pod-autoscaler-controller',
   'job-controller',

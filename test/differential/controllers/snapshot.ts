@@ -48,7 +48,8 @@ const normalizers = {
   },
   EndpointSlice({ metadata, endpoints, ports }) {
     ports?.sort(byJson);
-    delete metadata.annotations;
+    delete metadata.annotations?.['endpoints.kubernetes.io/last-change-trigger-time'];
+    metadata.annotations ??= {};
     normalizeEndpoints(endpoints);
   },
   PersistentVolume({ spec }) {
@@ -76,7 +77,7 @@ const byJson = (a, b) => (JSON.stringify(sortKeys(a)) < JSON.stringify(sortKeys(
 
 function normalizeEndpoints(endpoints) {
   for (const endpoint of endpoints ?? []) endpoint.nodeName &&= '<node>';
-  endpoints?.sort((a, b) => byJson(a.targetRef?.name, b.targetRef?.name));
+  endpoints?.sort((a, b) => byJson(a.targetRef?.name ?? a, b.targetRef?.name ?? b));
 }
 
 const firstSentence = (message) => message?.replace(/(nodes are available: .*?\.) .*/, '$1');

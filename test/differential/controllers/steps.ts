@@ -58,6 +58,19 @@ export const waitFor =
       return predicate(await cluster.client().get(refTo(target, namespace)));
     }, 240_000);
 
+/** For a kind that the snapshots leave out, equal snapshots do not show that a deletion has ended. */
+export const waitUntilGone =
+  (target) =>
+  ({ client, namespace }) =>
+    until(
+      () =>
+        client.get(refTo(target, namespace)).then(
+          () => false,
+          ({ code }) => code === 404,
+        ),
+      60_000,
+    );
+
 /** Runs a step on the first Pod that matches a label selector. */
 export const withPod = (labelSelector, step) => async (context) => {
   const { client, namespace } = context;

@@ -1,6 +1,6 @@
 import { pod } from '../../../support/servers/reconcile.ts';
 import { deployment, disruptionBudget, service } from '../../../support/objects/workloads.ts';
-import { create, patch, remove } from '../steps.ts';
+import { create, patch, remove, together, waitUntilGone } from '../steps.ts';
 
 const backend = (name, behavior, containerPort = 8080, spec = {}) =>
   pod(
@@ -26,7 +26,62 @@ const labelledSlice = (name, manager) => ({
   endpoints: [{ addresses: ['192.0.2.1'] }],
 });
 
+const addresses = (...ips) => ips.map((ip) => ({ ip }));
+const [http, dns] = [
+  { name: 'http', port: 80 },
+  { name: 'dns', port: 53, protocol: 'UDP' },
+];
+const endpoints = (subsets, metadata = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Endpoints',
+  metadata: { name: 'web', ...metadata },
+  subsets,
+});
+const withSubsets = (...subsets) => patch('Endpoints/web', { subsets });
+const skipMirror = (value) =>
+  patch('Endpoints/web', {
+    metadata: { labels: { 'endpointslice.kubernetes.io/skip-mirror': value } },
+  });
+
 export const scenarios = [
+  {
+    name: 'EndpointSlices: mirrored from the subsets of hand-written Endpoints',
+    steps: [
+      create(
+        service('web', { selector: undefined }),
+        endpoints([{ addresses: addresses('192.0.2.1'), ports: [{ port: 80 }] }], {
+          labels: { tier: 'front' },
+          annotations: { note: 'a', 'kubectl.kubernetes.io/last-applied-configuration': '{}' },
+        }),
+      ),
+      withSubsets(
+        { addresses: addresses('192.0.2.1'), ports: [http] },
+        { addresses: addresses('192.0.2.1'), ports: [dns] },
+      ),
+      withSubsets({
+        addresses: [{ ip: '192.0.2.1', hostname: 'a', nodeName: 'node-1' }, { ip: '2001:db8::1' }],
+        notReadyAddresses: addresses('192.0.2.2'),
+        ports: [{ ...http, appProtocol: 'http' }],
+      }),
+      withSubsets(),
+      withSubsets(
+        { addresses: addresses('192.0.2.1', '192.0.2.2'), ports: [http, dns] },
+        { notReadyAddresses: addresses('192.0.2.2', '192.0.2.3'), ports: [http] },
+        { addresses: addresses('192.0.2.4') },
+      ),
+      remove('Endpoints/web'),
+    ],
+  },
+  {
+    name: 'EndpointSlices: mirrored only for a Service without a selector',
+    steps: [
+      create(endpoints([{ addresses: addresses('192.0.2.1'), ports: [http] }])),
+      create(service('web', { selector: undefined })),
+      skipMirror('true'),
+      skipMirror('false'),
+      patch('Service/web', { spec: { selector: { app: 'web' } } }),
+    ],
+  },
   {
     name: 'Endpoints: readiness, named ports and termination',
     steps: [
@@ -53,7 +108,10 @@ export const scenarios = [
       // The Pod is ready first, so that the slice's generation does not depend on timing.
       create(backend('a', 'ready')),
       create(service('web')),
-      remove('Service/web', { propagationPolicy: 'Orphan' }),
+      together(
+        remove('Service/web', { propagationPolicy: 'Orphan' }),
+        waitUntilGone('Service/web'),
+      ),
       create(service('web')),
       create(
         labelledSlice('stray', 'endpointslice-controller.k8s.io'),
