@@ -1,5 +1,6 @@
 // Removes Pods from Nodes that cannot run them, which are Nodes with a NoExecute taint and deleted
 // Nodes, and ends the terminating Pods that no kubelet will end.
+import { secondsToMs } from '../apiserver/apimachinery/int64.ts';
 import { keyOf } from '../apiserver/apimachinery/object-key.ts';
 import { tolerates } from '../controllers/framework/reconcile/node-matching.ts';
 import {
@@ -50,7 +51,7 @@ function toleranceOf({ spec }: Pod, taints: readonly Taint[]): Tolerance {
       limitsInSeconds.push(toleration.tolerationSeconds);
   }
   if (limitsInSeconds.length === 0) return { type: 'forever' };
-  return { type: 'limited', durationMs: Math.min(...limitsInSeconds) * 1000 };
+  return { type: 'limited', durationMs: Math.min(...limitsInSeconds.map(secondsToMs)) };
 }
 
 export function createTaintEvictionController(): Reconciler<'Node'> {

@@ -1,6 +1,8 @@
 // The revisions of a workload. A Deployment keeps them in ReplicaSets, and a DaemonSet or a
 // StatefulSet in ControllerRevisions.
-import { getInt, getObject, valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import { parseInt64 } from '../../apiserver/apimachinery/int64.ts';
+import { getObject, valueAt } from '../../apiserver/apimachinery/field-accessors.ts';
 import { cloneJson } from '../../apiserver/apimachinery/json/json.ts';
 import type { Json, JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.ts';
@@ -9,7 +11,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { readList } from '../client/objects.ts';
 
 export interface Revision {
-  readonly number: number;
+  readonly number: bigint;
   /** The ReplicaSet or the ControllerRevision. */
   readonly holder: KubeObject;
   /** The Pod template, as the workload had it. */
@@ -19,8 +21,8 @@ export interface Revision {
 const revisionAnnotation = 'deployment.kubernetes.io/revision';
 
 /** Returns 0 for a Deployment that its controller has not seen yet. */
-export const revisionNumberOf = ({ metadata }: KubeObject): number =>
-  Number(metadata.annotations?.[revisionAnnotation] ?? 0);
+export const revisionNumberOf = ({ metadata }: KubeObject): bigint =>
+  parseInt64(metadata.annotations?.[revisionAnnotation]) ?? 0n;
 
 /** Resolves to the revisions, oldest first. */
 export async function readRevisions(client: ApiClient, workload: KubeObject): Promise<Revision[]> {
@@ -34,7 +36,7 @@ export async function readRevisions(client: ApiClient, workload: KubeObject): Pr
     .filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid))
     .map(isDeployment ? fromReplicaSet : fromControllerRevision)
     .filter(({ number }) => number > 0)
-    .sort((one, other) => one.number - other.number);
+    .sort((one, other) => compareAscending(one.number, other.number));
 }
 
 function fromReplicaSet(holder: KubeObject): Revision {
@@ -46,7 +48,8 @@ function fromReplicaSet(holder: KubeObject): Revision {
 function fromControllerRevision(holder: KubeObject): Revision {
   const template = cloneJson(getObject(holder, 'data', 'spec', 'template') ?? {});
   delete template['$patch'];
-  return { number: getInt(holder, 'revision'), holder, template };
+  // Safe because the API server requires this int64 field.
+  return { number: BigInt(holder['revision'] as number | bigint), holder, template };
 }
 
 /** Returns the JSON patch that takes a workload back to a revision. */

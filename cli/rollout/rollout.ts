@@ -1,4 +1,5 @@
 // frontdesk rollout status, history, undo and restart.
+import { parseInt64 } from '../../apiserver/apimachinery/int64.ts';
 import { getBool, getObject } from '../../apiserver/apimachinery/field-accessors.ts';
 import { equalJson } from '../../apiserver/apimachinery/json/json.ts';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
@@ -6,7 +7,6 @@ import { formatTime } from '../../apiserver/apimachinery/time.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { formatObjectName } from '../../client/rest-mapper.ts';
 import { switchFlag } from '../../cluster/flags/parser/flag-builders.ts';
-import { integerIn } from '../../cluster/flags/parser/value-parsers.ts';
 import type { Flag, FlagTable, FlagValues } from '../../runtime/options/flag-parser.ts';
 import { printable } from '../../runtime/text/sanitize.ts';
 import { clientFlags, parseKubectlArguments } from '../client/flags.ts';
@@ -23,11 +23,18 @@ import { createRollbackPatch, readRevisions, revisionNumberOf } from './revision
 
 const workloadFlags = { ...namespacedFlags, ...fileFlags, selector: clientFlags.selector };
 
-const revisionFlag = (help: string): Flag<number> => ({
+function parseRevision(text: string): bigint {
+  const revision = parseInt64(text);
+  if (revision === undefined) throw new Error('expected a whole number');
+  if (revision < 0n) throw new Error('must not be negative');
+  return revision;
+}
+
+const revisionFlag = (help: string): Flag<bigint> => ({
   value: 'NUMBER',
   default: undefined,
   help,
-  parse: integerIn(0, Number.MAX_SAFE_INTEGER),
+  parse: parseRevision,
 });
 
 export const rolloutFlags = {
@@ -98,7 +105,7 @@ function workloadKindOf({ resource: { groupVersion, kind } }: Target): RolloutCo
 
 async function status(
   { target, kind, client, host }: RolloutContext,
-  { watch, timeout: timeoutMs = 0, revision = 0 }: Flags<'status'>,
+  { watch, timeout: timeoutMs = 0, revision = 0n }: Flags<'status'>,
 ): Promise<void> {
   if (revision > 0 && kind !== 'Deployment') throw new Error('--revision needs a Deployment');
   const deadline = deadlineAfter(timeoutMs > 0 ? timeoutMs : Infinity);
@@ -121,7 +128,7 @@ async function status(
 
 async function history(
   { target, workload, client, host }: RolloutContext,
-  { revision: wanted = 0 }: Flags<'history'>,
+  { revision: wanted = 0n }: Flags<'history'>,
 ): Promise<void> {
   const name = formatObjectName(target.resource, target.name);
   const revisions = await readRevisions(client, workload);
@@ -144,7 +151,7 @@ async function history(
 
 async function undo(
   { target, workload, client, writer, host }: RolloutContext,
-  { 'to-revision': wanted = 0 }: Flags<'undo'>,
+  { 'to-revision': wanted = 0n }: Flags<'undo'>,
 ): Promise<void> {
   const revisions = await readRevisions(client, workload);
   const revision =

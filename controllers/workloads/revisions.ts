@@ -1,5 +1,7 @@
 // The ControllerRevisions of a StatefulSet or a DaemonSet. Each holds a Pod template as a strategic
 // merge patch, which `kubectl rollout undo` applies to the workload.
+import { compareAscending } from '../../runtime/collections/compare.ts';
+import { integerFromText } from '../../apiserver/apimachinery/json/util.ts';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.ts';
 import { getObject, semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.ts';
 import type { ClusterView } from '../framework/reconcile/object-cache.ts';
@@ -39,12 +41,13 @@ export function readHistory(
 ): History | { readonly writes: readonly (Write | undefined)[] } {
   const { owned, transfers } = findDependents(cluster, workload, 'ControllerRevision');
   if (transfers.length > 0) return { writes: transfers };
-  owned.sort((a, b) => b.revision - a.revision);
+  owned.sort((a, b) => compareAscending(b.revision, a.revision));
   const latest = owned.find((candidate) =>
     semanticDeepEqual(templateOf(candidate), workload.spec.template),
   );
   const older = owned.filter((candidate) => candidate !== latest);
-  const revision = (older[0]?.revision ?? 0) + 1;
+  // A revision is an int64, so the stored one can be a bigint.
+  const revision = integerFromText(String(BigInt(older[0]?.revision ?? 0) + 1n));
   if (latest !== undefined && latest.revision >= revision) return { latest, older };
   if (isTerminating(workload)) return { writes: [] };
   // After a rollback, an old revision has the template again and gets the next number.
@@ -60,7 +63,11 @@ export function readHistory(
   return { writes: [create(next, { onFailure })] };
 }
 
-function buildRevision(workload: Workload, hashLabel: string, revision: number): KubeObject {
+function buildRevision(
+  workload: Workload,
+  hashLabel: string,
+  revision: number | bigint,
+): KubeObject {
   const { metadata, spec, status } = workload;
   const hash = hashTemplate(spec.template, status.collisionCount);
   return {

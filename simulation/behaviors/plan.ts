@@ -1,5 +1,6 @@
 // Chooses the behavior of each container from its sources, and turns it into a plan: the times and
 // outcomes that the kubelet follows.
+import { secondsToMs } from '../../apiserver/apimachinery/int64.ts';
 import { errorMessage } from '../../runtime/text/error-message.ts';
 import { matchesPattern } from '../../runtime/text/wildcard.ts';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.ts';
@@ -221,7 +222,7 @@ function withSpecRules(pod: Pod, base: ContainerPlan, options: PlanOptions): Con
   return withLifecycleFailures(plan, {
     isRealistic,
     restartsAfterKill: restartPolicyOf(pod, container, role) !== 'Never',
-    gracePeriodMs: terminationGracePeriodSeconds * 1000,
+    gracePeriodMs: secondsToMs(terminationGracePeriodSeconds),
   });
 }
 

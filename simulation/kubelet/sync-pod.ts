@@ -1,5 +1,6 @@
 // The state machine of a Pod: a function from the Pod, its plan, its memory and the time to its next
 // status. One pass applies every transition that is due, so most Pods need a single write.
+import { secondsToMs } from '../../apiserver/apimachinery/int64.ts';
 import {
   controllerOf,
   findCondition,
@@ -129,7 +130,7 @@ function reject(sync: SyncContext, { rejection }: PodPlan): PodStatus | undefine
 function enforceDeadline(sync: SyncContext, plan: PodPlan): PodStatus | undefined {
   const { pod, startMs, now } = sync;
   const { activeDeadlineSeconds = Infinity, terminationGracePeriodSeconds = 30 } = pod.spec;
-  if (!isDue(sync, startMs + activeDeadlineSeconds * 1000)) return undefined;
+  if (!isDue(sync, startMs + secondsToMs(activeDeadlineSeconds))) return undefined;
   const reason = 'DeadlineExceeded';
   const message = 'Pod was active on the node longer than the specified deadline';
   if (!sync.memory.has('/expired')) {
@@ -138,7 +139,7 @@ function enforceDeadline(sync: SyncContext, plan: PodPlan): PodStatus | undefine
   }
   const states = containerStates(pod, plan);
   const sinceMs = Number(sync.memory.get('/expired'));
-  stopContainers(sync, states, sinceMs, terminationGracePeriodSeconds * 1000);
+  stopContainers(sync, states, sinceMs, secondsToMs(terminationGracePeriodSeconds));
   if (states.some(isRunning)) return stillStopping(sync, states);
   return buildPodStatus(pod, { ...pod.status, reason, message }, states, { phase: 'Failed', now });
 }
@@ -146,7 +147,7 @@ function enforceDeadline(sync: SyncContext, plan: PodPlan): PodStatus | undefine
 function terminate(sync: SyncContext, plan: PodPlan): PodStatus {
   const { pod, now } = sync;
   const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
-  const gracePeriodMs = deletionGracePeriodSeconds * 1000;
+  const gracePeriodMs = secondsToMs(deletionGracePeriodSeconds);
   const sinceMs = recallTime(sync, '/deleted', timeOf(deletionTimestamp) - gracePeriodMs);
   const states = containerStates(pod, plan);
   stopContainers(sync, states, sinceMs, gracePeriodMs);

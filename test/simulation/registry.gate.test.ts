@@ -242,3 +242,22 @@ test.each([
   });
   expect(status.loadBalancer.ingress[0].ip).toBe(expected);
 });
+
+test('durations beyond 2^53 seconds never end, and do not stop a controller', async () => {
+  const seconds = 2n ** 62n;
+  const toleration = { key: 'k', operator: 'Exists', tolerationSeconds: seconds };
+  const tolerations = [{ ...toleration, effect: 'NoExecute' }];
+  const spec = { nodeName: 'node-1', terminationGracePeriodSeconds: seconds, tolerations };
+  const objects = await create(
+    pod('web', spec),
+    job('work', { activeDeadlineSeconds: seconds }),
+    cronJob('report', { schedule: '@hourly', startingDeadlineSeconds: seconds }),
+  );
+  await patch(node('node-1'), { spec: { taints: [{ key: 'k', effect: 'NoExecute' }] } });
+  await cluster.advanceTime(3_600_000);
+  expect(await Promise.all(objects.map(get))).toMatchObject([
+    { status: { phase: 'Running' } },
+    { status: { succeeded: 1 } },
+    { status: { lastScheduleTime: expect.stringMatching(/:00:00Z$/) } },
+  ]);
+});

@@ -1,5 +1,6 @@
 // Compiles a selector into one rule per key, so that matching takes time proportional to the number
 // of labels or of distinct keys, whichever is smaller.
+import { parseInt64 } from '../int64.ts';
 import type { LabelRequirement } from './label-selector-parser.ts';
 
 type StringMap = Readonly<Record<string, string>>;
@@ -108,8 +109,8 @@ function satisfies(rule: Rule, value: string | undefined): boolean {
 
 function isBetween(value: string, { greaterThan, lessThan }: Rule): boolean {
   if (greaterThan === undefined && lessThan === undefined) return true;
-  if (!/^[+-]?\d+$/.test(value)) return false;
-  const number = numberOf(value);
+  const number = parseInt64(value);
+  if (number === undefined) return false;
   return (
     (greaterThan === undefined || number > greaterThan) &&
     (lessThan === undefined || number < lessThan)

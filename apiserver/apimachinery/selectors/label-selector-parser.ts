@@ -1,5 +1,6 @@
 // Parses label selectors such as `app=web,tier in (a,b),!old` with a state machine. `states` lists
 // each state's transitions and its error message, which matches kube-apiserver's.
+import { parseInt64 } from '../int64.ts';
 import { badRequest, quote, formatAggregate } from '../api-error.ts';
 import { maxFieldErrors } from '../validation/field-error.ts';
 import { validateLabelValue, validateQualifiedName } from '../validation/names.ts';
@@ -153,7 +154,7 @@ function toRequirement({ key, operator, values }: Draft): LabelRequirement {
   const sorted = [...values].sort();
   const errors: string[] = [];
   for (const [index, value] of sorted.entries()) {
-    if ((operator === 'gt' || operator === 'lt') && !isInt64(value))
+    if ((operator === 'gt' || operator === 'lt') && parseInt64(value) === undefined)
       errors.push(
         formatInvalidValue('values[0]', value, [
           "for 'Gt', 'Lt' operators, the value must be an integer",
@@ -173,9 +174,3 @@ const formatInvalidValue = (field: string, value: string, details: readonly stri
 
 const requirementError = (problems: readonly string[]): Error =>
   badRequest(`unable to parse requirement: ${formatAggregate(problems)}`);
-
-function isInt64(text: string): boolean {
-  if (!/^[+-]?\d+$/.test(text)) return false;
-  const number = BigInt(text.replace('+', ''));
-  return BigInt.asIntN(64, number) === number;
-}

@@ -1,4 +1,5 @@
 // Strategy for DaemonSet.
+import { parseInt64 } from '../../apimachinery/int64.ts';
 import { equalJson } from '../../apimachinery/json/json.ts';
 import type { Json, KubeObject } from '../../apimachinery/kube-object.ts';
 import {
@@ -70,10 +71,12 @@ const status = withStatus({
  */
 const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 
-const getTemplateGeneration = ({ metadata }: KubeObject): number =>
-  Math.max(1, Math.trunc(Number(metadata.annotations?.[templateGenerationAnnotation]) || 1));
+function getTemplateGeneration({ metadata }: KubeObject): bigint {
+  const generation = parseInt64(metadata.annotations?.[templateGenerationAnnotation]) ?? 1n;
+  return generation < 1n ? 1n : generation;
+}
 
-function setTemplateGeneration({ metadata }: KubeObject, generation: number): void {
+function setTemplateGeneration({ metadata }: KubeObject, generation: bigint): void {
   metadata.annotations = {
     ...metadata.annotations,
     [templateGenerationAnnotation]: String(generation),
@@ -131,7 +134,7 @@ export const daemonSet: Kind = {
   prepareForUpdate: (next, old, context) => {
     status.prepareForUpdate?.(next, old, context);
     const isChanged = !equalJson(getTemplate(next), getTemplate(old));
-    setTemplateGeneration(next, getTemplateGeneration(old) + (isChanged ? 1 : 0));
+    setTemplateGeneration(next, getTemplateGeneration(old) + (isChanged ? 1n : 0n));
   },
   prepareForStatusUpdate: (next, old) => {
     setTemplateGeneration(next, getTemplateGeneration(old));

@@ -1,4 +1,5 @@
 // Decides whether a Pod may run on a Node, by node affinity and by taints and tolerations.
+import { parseInt64 } from '../../../apiserver/apimachinery/int64.ts';
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
 import { ownValue } from '../../../apiserver/apimachinery/json/json.ts';
 import type { Node } from '../../../apiserver/kinds/objects.ts';
@@ -17,12 +18,18 @@ export function meetsRequirement(
     case 'NotIn':
       return !values.includes(value);
     case 'Gt':
-      return /^-?\d+$/.test(value) && Number(value) > Number(values[0]);
+      return isLess(values[0], value);
     case 'Lt':
-      return /^-?\d+$/.test(value) && Number(value) < Number(values[0]);
+      return isLess(value, values[0]);
     default:
       return operator === 'Exists';
   }
+}
+
+/** Returns false unless both strings are int64 values. */
+function isLess(left: string | undefined, right: string | undefined): boolean {
+  const [a, b] = [parseInt64(left), parseInt64(right)];
+  return a !== undefined && b !== undefined && a < b;
 }
 
 /** An empty term matches no Node. The only field that a term can select is `metadata.name`. */

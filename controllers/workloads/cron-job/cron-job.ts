@@ -1,4 +1,5 @@
 // The CronJob controller. A Job is named after its scheduled minute, so it is created only once.
+import { secondsToMs } from '../../../apiserver/apimachinery/int64.ts';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import { formatTime } from '../../../apiserver/apimachinery/time.ts';
 import { parseSchedule, type Schedule } from '../../../apiserver/kinds/batch/cron-job/schedule.ts';
@@ -114,7 +115,7 @@ function planRun(
   const afterMs = Math.max(
     Date.parse(status.lastScheduleTime ?? metadata.creationTimestamp),
     // A run that is past its deadline is skipped without an Event.
-    nowMs - (spec.startingDeadlineSeconds ?? Infinity) * 1000 - 1,
+    nowMs - secondsToMs(spec.startingDeadlineSeconds ?? Infinity) - 1,
   );
   const { dueMs, dueCount } = findDueRun(schedule, afterMs, nowMs);
   // If runs were missed and none of them is made up, the next one is the first after now.

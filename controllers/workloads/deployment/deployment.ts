@@ -27,10 +27,10 @@ import { findDependents, watchOrphans } from '../ownership.ts';
 import { maxCollisions } from '../pods.ts';
 import {
   buildReplicaSet,
+  byRevision,
   describeRollout,
   reviseReplicaSet,
   revisionAnnotation,
-  revisionOf,
   sizeOf,
   type Deployment,
   type ReplicaSet,
@@ -155,7 +155,7 @@ function writeStatus(
 function expiredReplicaSets({ deployment, old }: Rollout, { sizes }: Step): ReplicaSet[] {
   return old
     .filter((set) => !isTerminating(set))
-    .sort((a, b) => revisionOf(b) - revisionOf(a))
+    .sort((a, b) => byRevision(b, a))
     .slice(deployment.spec.revisionHistoryLimit ?? 10)
     .filter((set) => (sizes.get(set) ?? 0) + sizeOf(set) + set.status.replicas === 0)
     .filter(isObserved);

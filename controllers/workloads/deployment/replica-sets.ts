@@ -1,5 +1,7 @@
 // A Deployment's ReplicaSets: which one has the current template, and how each is labeled and
 // annotated. kubectl reads the annotations for `rollout history` and `rollout undo`.
+import { compareAscending } from '../../../runtime/collections/compare.ts';
+import { parseInt64 } from '../../../apiserver/apimachinery/int64.ts';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import { semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.ts';
 import { controllerReference, type Objects } from '../../../apiserver/kinds/objects.ts';
@@ -36,7 +38,7 @@ export interface Rollout {
   readonly current: ReplicaSet | undefined;
   readonly old: readonly ReplicaSet[];
   /** The revision that `current` must have. */
-  readonly revision: number;
+  readonly revision: bigint;
   readonly replicas: number;
   readonly isRolling: boolean;
   readonly maxSurge: number;
@@ -48,14 +50,18 @@ export const sizeOf = (set: ReplicaSet | undefined): number => set?.spec.replica
 export const sumOf = (sets: readonly ReplicaSet[], count: (set: ReplicaSet) => number): number =>
   sets.reduce((sum, set) => sum + count(set), 0);
 
-/** Returns undefined if the annotation is missing or is not a count. */
+/** Returns undefined if the annotation is missing or is not a count that fits an int32. */
 export function numberAnnotation(set: ReplicaSet | undefined, name: string): number | undefined {
   const value = set?.metadata.annotations?.[name] ?? '';
-  return /^\d{1,15}$/.test(value) ? Number(value) : undefined;
+  return /^\d+$/.test(value) && Number(value) < 2 ** 31 ? Number(value) : undefined;
 }
 
-export const revisionOf = (set: ReplicaSet | undefined): number =>
-  numberAnnotation(set, revisionAnnotation) ?? 0;
+const revisionOf = (set: ReplicaSet | undefined): bigint =>
+  parseInt64(set?.metadata.annotations?.[revisionAnnotation]) ?? 0n;
+
+/** Orders ReplicaSets from the lowest revision to the highest. */
+export const byRevision = (a: ReplicaSet, b: ReplicaSet): number =>
+  compareAscending(revisionOf(a), revisionOf(b));
 
 const ignoringHash = (template: PodTemplate = {}): PodTemplate =>
   withLabels(template, { [hashLabel]: '' });
@@ -66,7 +72,10 @@ export function describeRollout(deployment: Deployment, owned: readonly ReplicaS
   const template = ignoringHash(deployment.spec.template);
   const current = sets.find(({ spec }) => semanticDeepEqual(ignoringHash(spec.template), template));
   const old = sets.filter((set) => set !== current);
-  const revision = Math.max(revisionOf(current), 1, ...old.map((set) => revisionOf(set) + 1));
+  const revision = [revisionOf(current), ...old.map((set) => revisionOf(set) + 1n)].reduce(
+    (highest, each) => (each > highest ? each : highest),
+    1n,
+  );
   const isRolling = strategy?.type !== 'Recreate';
   const maxSurge = resolveCount(strategy?.rollingUpdate?.maxSurge, replicas, Math.ceil);
   // If both limits round to zero, no Pod could ever be replaced.
@@ -89,7 +98,7 @@ function currentAnnotations({ deployment, current, revision }: Rollout): Record<
   );
   const annotations = { ...Object.fromEntries(inherited), [revisionAnnotation]: String(revision) };
   const previous = revisionOf(current);
-  if (previous === 0 || previous === revision) return annotations;
+  if (previous === 0n || previous === revision) return annotations;
   const history = current?.metadata.annotations?.[historyAnnotation]?.split(',') ?? [];
   history.push(String(previous));
   while (history.join(',').length > maxHistoryLength) history.shift();

@@ -1,9 +1,9 @@
 // Decides the next step of a Deployment: the new sizes of its ReplicaSets.
 import {
+  byRevision,
   desiredAnnotation,
   maxAnnotation,
   numberAnnotation,
-  revisionOf,
   sizeOf,
   sumOf,
   type ReplicaSet,
@@ -79,8 +79,7 @@ function rollingUpdate(rollout: Rollout): Step {
 function resize(rollout: Rollout, active: readonly ReplicaSet[]): Map<ReplicaSet, number> {
   const { current, old, replicas, isRolling } = rollout;
   if (active.length <= 1) {
-    const set =
-      active[0] ?? current ?? old.toSorted((a, b) => revisionOf(a) - revisionOf(b)).at(-1);
+    const set = active[0] ?? current ?? old.toSorted(byRevision).at(-1);
     return new Map(set === undefined ? [] : [[set, replicas]]);
   }
   const isCurrentComplete =

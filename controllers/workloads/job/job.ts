@@ -1,4 +1,5 @@
 // The Job controller, and the cleanup after Jobs: tracking finalizers and `ttlSecondsAfterFinished`.
+import { secondsToMs } from '../../../apiserver/apimachinery/int64.ts';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.ts';
 import { keyOf } from '../../../apiserver/apimachinery/object-key.ts';
 import type { ClusterView } from '../../framework/reconcile/object-cache.ts';
@@ -45,7 +46,7 @@ function reconcileJob(job: Job, context: ReconcileContext): Result {
   const startTime = suspend || !wasSuspended ? job.status.startTime : undefined;
   const deadlineMs = suspend
     ? Infinity
-    : Date.parse(startTime ?? now) + activeDeadlineSeconds * 1000;
+    : Date.parse(startTime ?? now) + secondsToMs(activeDeadlineSeconds);
   const tally = tallyPods(job, pods);
   // A resume must be stored first, because only that update may change the start time.
   const outcome =

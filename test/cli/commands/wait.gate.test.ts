@@ -101,6 +101,15 @@ it('wait ignores a condition of an earlier generation', async () => {
   expect((await run(check)).code).toBe(1);
 });
 
+it('rollout status tells revisions apart that differ only beyond 2^53', async () => {
+  await run('create deploy a --image=a');
+  await run('annotate deploy a deployment.kubernetes.io/revision=3546343826724305833');
+  const { stderr } = await run('rollout status deploy/a --revision=3546343826724305832');
+  expect(stderr).toContain(
+    '(3546343826724305832) is different from the running revision (3546343826724305833)',
+  );
+});
+
 it('a command that needs the controllers says how to start them', async () => {
   await run('create deploy a --image=a');
   await until(async () => (await run('run p --image=a')).code === 0);

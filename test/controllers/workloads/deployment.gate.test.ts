@@ -126,3 +126,19 @@ test.each([
   expect(written.find(({ type }) => type === 'Progressing')?.reason).toBe(expected);
   expect(result.requeueAt).toBe(requeueAt);
 });
+
+test.each([
+  ['3546343826724305832', '3546343826724305833'],
+  ['+7', '8'],
+  ['-7', '1'],
+  ['9223372036854775808', '1'],
+])('after a ReplicaSet with the revision %s, the next one has %s', (revision, expected) => {
+  const [{ object }] = run([web(10), set(2, 10, 10, revision)]).writes;
+  expect(object.metadata.annotations[annotation('revision')]).toBe(expected);
+});
+
+test('a Deployment prunes by revisions that differ only beyond 2^53', () => {
+  const base = 2n ** 62n;
+  const sets = [set(1, 0, 0, base), set(2, 0, 0, base + 1n), set(3, 10, 10, base + 2n)];
+  expect(summarize(run([web(10, { revisionHistoryLimit: 1 }), ...sets]))).toEqual(['delete v1']);
+});

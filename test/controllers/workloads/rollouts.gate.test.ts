@@ -180,3 +180,12 @@ test('rollouts continue after a restart, without creating a Pod twice', async ()
   const updated = items.find(({ spec }) => spec.replicas === 20);
   expect(await eventsOf(second, updated)).not.toContainEqual(expect.stringContaining('Deleted'));
 });
+
+test('a StatefulSet continues from a ControllerRevision beyond 2^53', async () => {
+  const revisions = { apiVersion: 'apps/v1', kind: 'ControllerRevision' };
+  const metadata = { name: 'old', labels: { app: 'db' } };
+  await cluster.client().create({ ...revisions, metadata, data: {}, revision: 2n ** 62n });
+  await apply(statefulSet('db'));
+  const numbers = (await list(revisions)).map(({ revision }) => revision);
+  expect(numbers.sort()).toEqual([2n ** 62n, 2n ** 62n + 1n]);
+});

@@ -81,6 +81,13 @@ describe('an update', () => {
       const { object } = await fixture.request('update', { ...sets, body: bodyOf(image) });
       expect(object.metadata.annotations).toEqual({ [name]: count });
     }
+    const metadata = { name: 'b', annotations: { [name]: '3546343826724305832' } };
+    const large = await fixture.create({
+      ...sets,
+      name: 'b',
+      body: { ...bodyOf('a:1'), metadata },
+    });
+    expect(large.metadata.annotations).toEqual(metadata.annotations);
     // A status update can carry different annotations.
     const statusUpdate = { ...sets, subresource: 'status', body: { metadata: { name: 'a' } } };
     const { object } = await fixture.request('update', statusUpdate);

@@ -1,4 +1,9 @@
-import { deployment, podQuota, podTemplate } from '../../../support/objects/workloads.ts';
+import {
+  deployment,
+  podQuota,
+  podTemplate,
+  replicaSet,
+} from '../../../support/objects/workloads.ts';
 import { create, patch, remove, together, waitFor, withPod } from '../steps.ts';
 
 const change = (spec, metadata = {}) => patch('Deployment/web', { metadata, spec });
@@ -93,6 +98,19 @@ export const scenarios = [
       ),
       create(deployment('web')),
       scale(0),
+    ],
+  },
+  {
+    name: 'a Deployment continues from an adopted revision of 19 digits',
+    steps: [
+      create(
+        replicaSet('web', withImage('nginx:1'), {
+          labels: { app: 'web' },
+          annotations: { 'deployment.kubernetes.io/revision': '3546343826724305832' },
+        }),
+      ),
+      create(deployment('web', withImage('nginx:2'))),
+      change(withImage('nginx:3')),
     ],
   },
   {
