@@ -61,6 +61,7 @@ const nodeOnlyFiles = [
   'store/consensus/wal/disk',
   'store/data-dir',
   'store/import-etcd/',
+  'store/member/kept-files',
   'store/member/member-storage',
   'store/member/start/disputed-marker',
   'store/recovery/',
@@ -102,7 +103,7 @@ const checksumFile = 'store/backend/crc32c.ts';
 
 /** The server loads these on demand, for sockets and files. Leaving them out saves space. */
 const omittedModules =
-  /\/(?:etcd-api\.ts|check-encryption\.ts|\w+-config-reloader\.ts|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
+  /\/(?:etcd-api\.ts|check-encryption\.ts|open-keys\.ts|stale-history\.ts|\w+-config-reloader\.ts|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
 
 /** Returns the path of a module's stand-in, which may not exist. */
 const standInOf = (/** @type {string} */ name) =>

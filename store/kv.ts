@@ -152,6 +152,16 @@ export interface Txn {
   readonly [abortSignalKey]?: { readonly aborted: boolean } | undefined;
 }
 
+/**
+ * Goes through the log like any write, but changes nothing, because the range is empty.
+ * @internal
+ */
+export const barrierTxn: Txn = {
+  compare: [],
+  success: [{ type: 'delete', key: Uint8Array.of(1), end: Uint8Array.of(1) }],
+  failure: [],
+};
+
 /** A symbol key, so that the signal is not serialized into the Raft log. */
 export const abortSignalKey: unique symbol = Symbol('abort signal');
 

@@ -3,11 +3,11 @@
 // which is safe because controller writes are fenced.
 import { setMaxListeners } from 'node:events';
 import {
+  barrierTxn,
   leaderTermKey,
   StoreError,
   type KeyValueStore,
   type MemberApi,
-  type Txn,
 } from '../../store/index.ts';
 import { sleep, type Clock } from '../../runtime/time/clock.ts';
 import type { Fence } from '../../apiserver/storage/fence.ts';
@@ -45,13 +45,6 @@ export const raftLeadership = (
   fence: () => raftFence(node.header().raftTerm, clock),
 });
 
-/** Goes through the log like any write, but changes nothing, because the range is empty. */
-const barrier: Txn = {
-  compare: [],
-  success: [{ type: 'delete', key: Uint8Array.of(1), end: Uint8Array.of(1) }],
-  failure: [],
-};
-
 const barrierRetryMs = 50;
 
 /** Terms never decrease along the log, so it is enough that only this term's leader appends. */
@@ -76,7 +69,7 @@ async function writeBarrier(
 ): Promise<void> {
   for (;;) {
     try {
-      await store.txn({ ...barrier, [leaderTermKey]: term });
+      await store.txn({ ...barrierTxn, [leaderTermKey]: term });
       return;
     } catch (error) {
       const isOverloaded = error instanceof StoreError && error.code === 'too-many-requests';

@@ -38,8 +38,8 @@ export interface ListenerTls extends TlsRules {
   readonly trustedCa?: Uint8Array;
   /** Rejects clients without a certificate signed by `trustedCa`. */
   readonly clientCertAuth: boolean;
-  /** Returns the certificate, key and CA bundle for a new connection, if they can be renewed. */
-  readonly latest?: () => ListenerTls;
+  /** Returns the certificate, key and CA bundle for a new connection, if they have been renewed. */
+  readonly latest?: () => ListenerTls | undefined;
 }
 
 export interface ListenOptions {

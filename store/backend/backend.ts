@@ -82,8 +82,11 @@ export interface Backend {
   fileBytes(): number;
   /** Returns the part of `fileBytes` that is not free. */
   bytesInUse(): number;
-  /** Rewrites the file without its free pages. Commits wait meanwhile, and views stay valid. */
-  defragment(): Promise<void>;
+  /**
+   * Rewrites the file without its free pages. Commits wait meanwhile, and views stay valid.
+   * @param erases Also leaves out the unused parts of pages, which can hold deleted values.
+   */
+  defragment(erases?: boolean): Promise<void>;
   close(): Promise<void>;
 }
 

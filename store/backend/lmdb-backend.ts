@@ -141,14 +141,14 @@ export class LmdbBackend implements Backend {
     return this.#file.bytesInUse();
   }
 
-  defragment(): Promise<void> {
+  defragment(erases = false): Promise<void> {
     return this.#enqueue(async () => {
       const copy = join(this.#dir, copyName);
       let path: string;
       try {
         this.#files.remove(copy);
         const isConversion = this.#formatVersion !== currentFormat;
-        if (isConversion || (await this.#file.copyTo(copy)) === 'has-leaked-pages')
+        if (isConversion || erases || (await this.#file.copyTo(copy)) === 'has-leaked-pages')
           await this.#copyEntriesTo(copy);
         this.#files.sync(copy);
         // This comes as late as possible, so that a failed copy leaves a rollback possible.
@@ -180,7 +180,7 @@ export class LmdbBackend implements Backend {
     this.#databaseFiles.removeSuperseded();
   }
 
-  /** This is slower than LMDB's copy, but compresses, and works on a file with a leaked page. */
+  /** This is slower than LMDB's copy of whole pages, but compresses, and drops a leaked page. */
   async #copyEntriesTo(path: string): Promise<void> {
     this.#files.remove(path);
     const copy = this.#open(path);

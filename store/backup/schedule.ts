@@ -115,6 +115,23 @@ export class SnapshotScheduler {
     return this.#running;
   }
 
+  /**
+   * Takes a snapshot, and then deletes this member's earlier ones.
+   * @throws Error if the snapshot fails, and then deletes nothing.
+   */
+  async replaceAll(): Promise<void> {
+    const { directory, listsThisMember } = this.#deps;
+    await this.#running;
+    const { failures } = this.#status;
+    await this.run();
+    this.#stopping.signal.throwIfAborted();
+    const saved = directory.listOwn().at(-1);
+    if (saved === undefined || this.#status.failures > failures)
+      throw new Error(`a new snapshot cannot be saved in ${directory.path}. The log has the cause`);
+    this.#prune(saved.path, 1);
+    directory.removeUnlabeledFiles(({ path, isPartial }) => isPartial || listsThisMember(path));
+  }
+
   /** Abandons the snapshot in progress, which could outlast the time limit of a shutdown. */
   async stop(): Promise<void> {
     this.#stopping.abort();
@@ -155,7 +172,7 @@ export class SnapshotScheduler {
         lastSizeBytes: sizeBytes,
       };
       this.#savedRevision = snapshot.revision;
-      this.#prune(path);
+      this.#prune(path, this.#schedule.retention);
       space?.release();
       this.#scheduleNext(this.#isOutdated ? 0 : intervalMs);
     } catch (error) {
@@ -208,13 +225,13 @@ export class SnapshotScheduler {
   }
 
   /** Deletes the oldest snapshots. */
-  #prune(savedPath: string): void {
+  #prune(savedPath: string, retention: number): void {
     const { directory } = this.#deps;
     const newestFirst = directory
       .listOwn()
       .filter(({ path }) => path !== savedPath && this.#known.has(path))
       .reverse();
-    for (const file of newestFirst.slice(this.#schedule.retention - 1)) {
+    for (const file of newestFirst.slice(retention - 1)) {
       directory.remove(file);
       this.#known.delete(file.path);
     }

@@ -78,13 +78,13 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Deletes the partial files of 0.12.0, but only inside the data directory, whose lock shows that
+   * Deletes selected files of 0.12.0, but only inside the data directory, whose lock shows that
    * their writer has stopped.
    */
-  removeUnlabeledPartialFiles(): void {
+  removeUnlabeledFiles(isSelected: (file: SnapshotFile) => boolean): void {
     if (this.#dataDir === undefined || !this.#isPartOf(this.#dataDir)) return;
-    for (const { path, isPartial, writerId } of this.list())
-      if (isPartial && writerId === undefined) fs.rmSync(path, { force: true });
+    for (const file of this.list())
+      if (file.writerId === undefined && isSelected(file)) fs.rmSync(file.path, { force: true });
   }
 
   #isOwn({ writerId }: SnapshotFile): boolean {

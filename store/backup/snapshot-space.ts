@@ -52,7 +52,8 @@ export class SnapshotSpace {
       if (!this.#sharesDisk()) return;
       const files = directory.listOwn();
       this.#snapshotBytes = sizeOf(files.slice(-1));
-      if (isShort(statfsSync(dataDir), 0)) directory.removeUnlabeledPartialFiles();
+      if (isShort(statfsSync(dataDir), 0))
+        directory.removeUnlabeledFiles(({ isPartial }) => isPartial);
       for (const file of files.slice(0, -1)) {
         this.#hasOlderFiles = !isShort(statfsSync(dataDir), this.#snapshotBytes);
         if (this.#hasOlderFiles) return;

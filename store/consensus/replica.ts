@@ -1,8 +1,10 @@
 // One member's replicated state machine: the WAL, backend, Raft core and transport combined. It is
 // the whole API of this directory for store/member and the simulation. Clock, randomness, disk and
 // network are injected through ReplicaDeps. Create one with openReplica().
+import { sleep } from '../../runtime/time/clock.ts';
 import type { FormatVersion } from '../backend/storage-format.ts';
 import { StoreError } from '../errors.ts';
+import { barrierTxn } from '../kv.ts';
 import type { MemberInfo } from '../member-api.ts';
 import type { Command, CommandResult } from '../state/command.ts';
 import { isCompleteHistoryId } from '../state/history-id.ts';
@@ -341,6 +343,28 @@ export class Replica {
     if (!isMembershipKnown) throw new StoreError('unhealthy');
     // Term 0 is outdated for every Raft core, so a late message never makes this member its leader.
     outbox.send([{ type: 'snapshot', from: this.identity.memberId, to, term: 0, snapshot }]);
+  }
+
+  /**
+   * Deletes the WAL files that hold the entries so far. A leader first waits until each follower has
+   * those entries, because the follower would otherwise need a snapshot.
+   * @throws StoreError if it must be repeated.
+   */
+  async discardLog(): Promise<void> {
+    const { log, walRetention } = this.#components;
+    const areDeleted = log.endSegment();
+    await this.propose({ type: 'txn', txn: barrierTxn });
+    const index = this.appliedIndex;
+    await this.machine.flush();
+    while (!this.#stopped && this.progress().some(({ match }) => match < index))
+      await sleep(this.#deps.clock, this.#options.heartbeatMs);
+    if (this.#stopped) throw new StoreError('stopped');
+    walRetention.compactTo(Math.min(index, this.machine.durableIndex));
+    // A file is deleted only once the header of a later one has recorded the compaction.
+    log.endSegment();
+    await this.propose({ type: 'txn', txn: barrierTxn });
+    // A file can end with entries that a new leader has replaced, and which are beyond `index`.
+    if (!areDeleted()) throw new StoreError('leader-changed');
   }
 
   /** Passes the current member list to the transport. */

@@ -62,6 +62,8 @@ export interface Transport {
    * Returns the monotonic time since which `member` has been reachable, or undefined if it is not.
    */
   activeSince(member: MemberId): number | undefined;
+  /** Replaces all connections, so that each peer is verified against the present CAs. */
+  reconnect?(): void;
   /** Once this resolves, nothing more is sent or delivered. */
   stop(): Promise<void>;
 }

@@ -44,7 +44,11 @@ export class WalRetention {
     const tailStart = this.#log.findCompactionIndex(durableIndex, trailingEntries, trailingBytes);
     const isHolding = this.#log.entriesBytes < maxHeldBytes;
     const held = isHolding ? [...this.#holds].map((hold) => hold.index) : [];
-    const index = Math.min(tailStart, ...held);
+    this.compactTo(Math.min(tailStart, ...held));
+  }
+
+  /** The entries up to `index` must be durable in the backend. */
+  compactTo(index: number): void {
     if (index <= this.#log.snapshot().index) return;
     const membership = this.#applier.membershipAt(index);
     this.#log.compactTo({ index, term: this.#log.term(index), membership });

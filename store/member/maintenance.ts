@@ -19,6 +19,8 @@ import { quotaOf } from './options.ts';
 export class Maintenance implements NodeMaintenance {
   /** Supplies the keys that each snapshot carries. */
   sealKeys: SealKeys | undefined;
+  /** Runs before each snapshot, which fails if this rejects. */
+  prepareSnapshot: (() => Promise<void>) | undefined;
   readonly #deps: MemberDeps;
 
   constructor(deps: MemberDeps) {
@@ -71,13 +73,14 @@ export class Maintenance implements NodeMaintenance {
     await machine.flush();
   }
 
-  async defragment(caller?: Caller): Promise<void> {
+  /** @param erases See `Backend.defragment`. */
+  async defragment(caller?: Caller, erases = false): Promise<void> {
     const { machine, replica, options } = this.#deps;
     rejectIfLearner(this.#deps);
     machine.auth.checkAdmin(caller);
     const { formatVersion } = replica;
     try {
-      await machine.defragment();
+      await machine.defragment(erases);
       this.#deps.options.trace?.mark?.('maintained', { task: 'defragment' });
     } catch (error) {
       if (!(error instanceof StoreError))
@@ -111,6 +114,7 @@ export class Maintenance implements NodeMaintenance {
   async snapshot(caller?: Caller): Promise<NodeSnapshot> {
     const { machine, options } = this.#deps;
     machine.auth.checkAdmin(caller);
+    await this.prepareSnapshot?.();
     await machine.flush();
     options.trace?.mark?.('snapshotServed', { revision: machine.revision });
     return writeBackup(machine.view(), { sealKeys: this.sealKeys });
@@ -122,6 +126,7 @@ export class Maintenance implements NodeMaintenance {
     if (!replica.hasLeader) throw new StoreError('no-leader');
     if (health.problem?.cause === 'corruption') throw new Error(health.problem.reason);
     await unlessAborted(replica.confirmRead(), signal);
+    if (this.prepareSnapshot) await unlessAborted(this.prepareSnapshot(), signal);
     await machine.flush();
     return writeBackup(machine.view(), { sealKeys: this.sealKeys, signal });
   }

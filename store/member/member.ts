@@ -33,6 +33,7 @@ import { requestRole } from './join.ts';
 import { forwardToLeader } from './leader/forward-to-leader.ts';
 import { HashCheck } from './leader/hash-check.ts';
 import { Leader } from './leader/leader.ts';
+import { listKeptFiles } from './kept-files.ts';
 import { Maintenance } from './maintenance.ts';
 import { openAuth } from './member-auth.ts';
 import { MemberStore } from './member-store.ts';
@@ -272,6 +273,25 @@ export class Member implements MemberApi {
   /** Adds sealed keys to every later snapshot, whichever API or schedule asks for it. */
   sealSnapshots(sealKeys: SealKeys): void {
     this.#maintenance.sealKeys = sealKeys;
+  }
+
+  /** Runs `prepare` before every later snapshot, which fails if that rejects. */
+  prepareSnapshots(prepare: () => Promise<void>): void {
+    this.#maintenance.prepareSnapshot = prepare;
+  }
+
+  /**
+   * Removes the compacted revisions from this member's database, WAL and scheduled snapshots, where
+   * their bytes would otherwise stay. It resolves to the other files that may hold them.
+   */
+  async eraseCompacted(): Promise<readonly string[]> {
+    const { replica, machine, options } = this.#deps;
+    const { compactRevision } = machine;
+    await this.#maintenance.flush();
+    await this.#maintenance.defragment(undefined, true);
+    await replica.discardLog();
+    await this.#snapshots?.replaceAll();
+    return listKeptFiles(options, compactRevision);
   }
 
   /** Publishes client URLs that are known only after listening, instead of `options.clientUrls`. */

@@ -189,14 +189,15 @@ export class StateMachine {
 
   /**
    * Rewrites the backend file without free pages. Reads and applies continue, buffered in memory.
+   * @param erases See `Backend.defragment`.
    * @throws BackendDamagedError, and then leaves the file as it is.
    */
-  async defragment(): Promise<void> {
+  async defragment(erases = false): Promise<void> {
     await this.verify();
     await this.flush();
     this.#defragmentations++;
     try {
-      await this.#openBackend().defragment();
+      await this.#openBackend().defragment(erases);
     } finally {
       this.#defragmentations--;
     }

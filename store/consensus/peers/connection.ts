@@ -28,8 +28,8 @@ export interface PeerTls extends TlsRules {
   readonly serverName?: string;
   /** The advice that is logged for a peer whose certificate is from another CA. */
   readonly otherCaAdvice?: string;
-  /** Returns the settings for a new connection, if the certificates can be renewed. */
-  readonly latest?: () => PeerTls;
+  /** Returns the settings for a new connection, if the certificates have been renewed. */
+  readonly latest?: () => PeerTls | undefined;
 }
 
 export interface ConnectionOptions {

@@ -176,6 +176,15 @@ export class Peers implements Transport {
     return this.#links.get(member)?.activeSinceMs;
   }
 
+  reconnect(): void {
+    if (this.#isStopped) return;
+    for (const link of [...this.#links.values(), ...this.#retired]) link.close();
+    this.#links.clear();
+    this.#advertisedUrls.clear();
+    this.#listening?.destroy();
+    this.#reconcileLinks();
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const link of [...this.#links.values(), ...this.#retired]) link.close();

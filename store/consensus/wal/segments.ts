@@ -35,6 +35,7 @@ export class Segments {
   #sequence = 1;
   /** The checksum seed of the open segment. */
   #seed = defaultSeed;
+  #isEnded = false;
 
   constructor(
     disk: WalDisk,
@@ -119,7 +120,10 @@ export class Segments {
     const parts: Uint8Array[] = [];
     for (const record of records) parts.push(...encodeRecord(record));
     const payloadBytes = totalBytes(parts);
-    const isFull = !this.#file || this.#offset + frameBytes(payloadBytes) > this.#file.sizeBytes;
+    const isFull =
+      !this.#file ||
+      this.#isEnded ||
+      this.#offset + frameBytes(payloadBytes) > this.#file.sizeBytes;
     if (isFull) this.#roll(payloadBytes, lastIndex, header);
     const segment = this.#segments.at(-1);
     assert.ok(this.#file && segment, 'a segment is open');
@@ -127,6 +131,13 @@ export class Segments {
     this.#write(parts);
     await this.#file.sync();
     return isFull;
+  }
+
+  /** Makes the next append start a segment. The result tells whether the present ones are deleted. */
+  endSegment(): () => boolean {
+    const last = this.#segments.at(-1);
+    this.#isEnded = true;
+    return () => last === undefined || !this.#segments.includes(last);
   }
 
   /** Deletes the segments whose entries are all at or below `index`. */
@@ -180,6 +191,7 @@ export class Segments {
     const file = disk.create(`${name}.tmp`, Math.max(this.#segmentBytes, needed));
     this.#file?.close();
     this.#file = file;
+    this.#isEnded = false;
     this.#offset = 0;
     this.#seed = defaultSeed;
     this.#write(parts);

@@ -213,6 +213,11 @@ export class Wal implements StableLog, StorageFormat {
     this.#snapshot = metadata;
   }
 
+  /** See `Segments.endSegment`. */
+  endSegment(): () => boolean {
+    return this.#segments?.endSegment() ?? (() => true);
+  }
+
   /**
    * Returns the index to compact to in order to retain a tail, ending at `limit`, of at most
    * `entries` entries and `bytes` bytes.
