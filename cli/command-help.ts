@@ -246,6 +246,15 @@ are hidden.`,
       "24 hours. It obtains the CA's key, so keep it as secret as the administrator's kubeconfig.",
     examples: [['Show each member, and how many more may fail.', 'frontdesk member list']],
   },
+  keys: {
+    details:
+      '`keys encrypt` encrypts every Secret with a new key, and erases the earlier copies.\n' +
+      '`keys replace` creates a new CA and new signing keys, which makes every certificate and token\n' +
+      "invalid. The new kubeconfig is only in the members' data directories.\n" +
+      "Both need an administrator's kubeconfig, and no restart. If one is interrupted, the cluster\n" +
+      'finishes it.',
+    examples: [['Show each key, and what depends on it.', 'frontdesk keys status']],
+  },
   recover: {
     details:
       'Stop all members first. It keeps pki/, moves the old data aside inside the data directory,\n' +

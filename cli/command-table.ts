@@ -98,6 +98,15 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: async () => (await import('./commands/member.ts')).flagsBySubcommand.list,
     subcommands: async () => (await import('./commands/member.ts')).flagsBySubcommand,
   },
+  keys: {
+    group: 'Run a server',
+    usage: 'status | encrypt | replace [FLAGS]',
+    summary: "Show a cluster's keys, encrypt its Secrets, or replace leaked keys.",
+    help: helpOf('keys'),
+    load: async () => (await import('./commands/keys.ts')).keys,
+    flags: async () => (await import('./commands/keys.ts')).keysFlags,
+    subcommands: async () => (await import('./commands/keys.ts')).flagsBySubcommand,
+  },
   recover: {
     group: 'Run a server',
     usage: '[--data-dir DIR] [--from SNAPSHOT] [--recovery-key FILE] [--force]',

@@ -60,6 +60,10 @@ export class ConsoleServer {
     return this.#auth.newLink();
   }
 
+  endSessions(): void {
+    this.#auth.revokeAll();
+  }
+
   /** Returns a session cookie for a client that is not a browser. */
   newCookie(): string {
     return this.#auth.newCookie();

@@ -8,7 +8,7 @@ import { constantTimeEqual } from '../runtime/text/constant-time-equal.ts';
 export interface Viewer {
   /** Undefined for the owner, who opened the printed link. */
   readonly user: UserInfo | undefined;
-  /** Resolves to false once the viewer's bearer token is no longer valid. */
+  /** Resolves to false once the viewer's bearer token or session is no longer valid. */
   readonly isStillValid: () => Promise<boolean>;
 }
 
@@ -22,8 +22,6 @@ export type LoginResult =
   | { readonly type: 'session'; readonly secret: string }
   | { readonly type: 'used-link' | 'invalid-token' };
 
-const owner: Viewer = { user: undefined, isStillValid: () => Promise.resolve(true) };
-
 const maxLinks = 64;
 const maxSessions = 256;
 
@@ -34,6 +32,8 @@ export class SessionAuth {
   readonly #usedLinks = new Set<string>();
   readonly #sessions = new Map<string, Viewer>();
   #port = 0;
+  /** Counts the calls of `revokeAll`. */
+  #generation = 0;
 
   /** @param newSecret Returns at least 128 unpredictable bits, in hex. */
   constructor(
@@ -96,7 +96,22 @@ export class SessionAuth {
     return `${this.cookieName}=${this.#createSession()}`;
   }
 
-  #createSession(viewer = owner): string {
+  /** Ends all sessions, and makes the unused links invalid. */
+  revokeAll(): void {
+    this.#links.clear();
+    this.#sessions.clear();
+    this.#generation++;
+  }
+
+  #createOwner(): Viewer {
+    const generation = this.#generation;
+    return {
+      user: undefined,
+      isStillValid: () => Promise.resolve(generation === this.#generation),
+    };
+  }
+
+  #createSession(viewer = this.#createOwner()): string {
     const secret = this.#newSecret();
     this.#sessions.set(secret, viewer);
     if (this.#sessions.size > maxSessions) this.#sessions.delete(this.#pickEvictionVictim());

@@ -48,7 +48,8 @@ export {
   staleSnapshotWarning,
 } from './recovery-advice.ts';
 export {
-  maySetRecoveryKey,
+  keyringRecordKey,
+  mayChangeKeyRecords,
   recoveryKeyRecordKey,
-  type RecoveryKeyTxn,
-} from './recovery-key-guard.ts';
+  type KeyRecordTxn,
+} from './key-record-guard.ts';

@@ -31,7 +31,7 @@ const gcmNonceBytes = 12;
 const gcmTagBytes = 16;
 
 /** The format is nonce, ciphertext, tag. */
-function aesGcm(secret: Uint8Array): Cipher {
+export function aesGcm(secret: Uint8Array): Cipher {
   // Safe because the only valid lengths are those in `aesLengths`.
   const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm';
   return {

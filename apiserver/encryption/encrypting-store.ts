@@ -35,6 +35,8 @@ export interface EncryptionDeps {
   readonly resourceOf: (storeKey: string) => EncryptedResource | undefined;
   /** Throws if objects of the resource must not be written with the current keys. */
   readonly checkWrite?: (resource: EncryptedResource) => void;
+  /** Returns true while there are no keys, so that values can pass without a lookup. */
+  readonly isOff?: () => boolean;
 }
 
 export class EncryptingStore extends StoreDecorator implements DecryptingStore {
@@ -46,20 +48,19 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
   }
 
   override async range(query: RangeQuery): Promise<RangeResult> {
-    return this.#decryptRange(await this.store.range(query));
+    const result = await this.store.range(query);
+    return this.#isOff ? result : this.#decryptRange(result);
   }
 
   /** Value comparisons are not translated, because encryption is not deterministic. */
   override async txn(txn: Txn): Promise<TxnResult> {
-    return this.#decryptTxn(await this.store.txn(this.#encryptTxn(txn)));
+    const result = await this.store.txn(this.#isOff ? txn : this.#encryptTxn(txn));
+    return this.#isOff ? result : this.#decryptTxn(result);
   }
 
   override async *watch(query: WatchQuery, signal: AbortSignal): AsyncGenerator<WatchBatch> {
-    for await (const batch of this.store.watch(query, signal)) {
-      const events: WatchEvent[] = [];
-      for (const event of batch.events) events.push(await this.#decryptEvent(event));
-      yield { ...batch, events };
-    }
+    for await (const batch of this.store.watch(query, signal))
+      yield this.#isOff ? batch : this.#decryptBatch(batch);
   }
 
   /** Returns the plaintext of a value, or the value itself if it cannot be decrypted. */
@@ -68,6 +69,10 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
     return resource === undefined
       ? value
       : decryptValue(this.#encryption.keys()(resource), value, key);
+  }
+
+  get #isOff(): boolean {
+    return this.#encryption.isOff?.() === true;
   }
 
   #encryptTxn(txn: Txn): Txn {
@@ -101,6 +106,12 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
     const kvs: KeyValue[] = [];
     for (const kv of result.kvs) kvs.push(await this.#decryptKv(kv));
     return { ...result, kvs };
+  }
+
+  async #decryptBatch(batch: WatchBatch): Promise<WatchBatch> {
+    const events: WatchEvent[] = [];
+    for (const event of batch.events) events.push(await this.#decryptEvent(event));
+    return { ...batch, events };
   }
 
   async #decryptEvent(event: WatchEvent): Promise<WatchEvent> {

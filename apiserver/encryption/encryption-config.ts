@@ -19,7 +19,7 @@ import {
 import { cipherKinds, type CipherName } from './ciphers.ts';
 import { identityFingerprint, type KeySummary } from './key-summary.ts';
 import { matchesResource, resourceErrors } from './resource-patterns.ts';
-import type { EncryptionKeyLookup, EncryptionKey } from './value-transformer.ts';
+import { identityKey, type EncryptionKeyLookup, type EncryptionKey } from './value-transformer.ts';
 
 const keysShape = struct('KeysConfiguration', {
   keys: { list: struct('Key', stringFields('name', 'secret')) },
@@ -166,7 +166,7 @@ function keyErrors(key: JsonObject, cipher: CipherName, path: string): FieldErro
 
 async function createKeys(provider: JsonObject): Promise<EncryptionKey[]> {
   const name = findCipherName(provider);
-  if (name === undefined) return [{ prefix: new Uint8Array(), cipher: undefined }];
+  if (name === undefined) return [identityKey];
   return Promise.all(
     getObjects(provider, name, 'keys').map(async (key) => ({
       prefix: Buffer.from(`k8s:enc:${name}:v1:${getString(key, 'name')}:`),

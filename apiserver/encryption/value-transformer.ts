@@ -22,8 +22,13 @@ export type EncryptionKeyLookup = (
   resource: EncryptedResource,
 ) => readonly EncryptionKey[] | undefined;
 
+export const identityKey: EncryptionKey = { prefix: new Uint8Array(), cipher: undefined };
+
 /** The identity provider, which kube-apiserver also uses when nothing is configured. */
-const identityKeys: readonly EncryptionKey[] = [{ prefix: new Uint8Array(), cipher: undefined }];
+const identityKeys: readonly EncryptionKey[] = [identityKey];
+
+export const hasPrefixOf = ({ prefix }: EncryptionKey, value: Uint8Array): boolean =>
+  Buffer.compare(prefix, value.subarray(0, prefix.length)) === 0;
 
 export function encryptValue(
   keys: readonly EncryptionKey[] = identityKeys,
@@ -46,10 +51,11 @@ export function decryptValue(
   currentKeys: () => readonly EncryptionKey[] | undefined = () => keys,
 ): Uint8Array {
   const failures: string[] = [];
-  for (const [keyIndex, { prefix, cipher }] of (keys ?? identityKeys).entries()) {
+  for (const [keyIndex, key] of (keys ?? identityKeys).entries()) {
+    const { prefix, cipher } = key;
     // The identity provider must not accept a value that another provider encrypted.
     if (cipher === undefined && isEncrypted(value)) continue;
-    if (!Buffer.from(prefix).equals(value.subarray(0, prefix.length))) continue;
+    if (!hasPrefixOf(key, value)) continue;
     try {
       if (keyIndex === 0 && cipher === undefined) return value;
       // Marks are attached by identity, so use a new view rather than the store's own array.

@@ -230,12 +230,11 @@ function extendValidity(old: KeyPair | undefined, period: Validity): Validity {
 
 export type CsrSigner = (template: CertificateTemplate) => Promise<string>;
 
-/** Returns a function that signs CSRs with the server's CA. */
-export function createCsrSigner({ authority, authorityKey }: Pki): CsrSigner {
-  const pair = { certificate: authority, key: authorityKey };
+/** Returns a function that signs CSRs with the server's current CA. */
+export function createCsrSigner(pki: Pki): CsrSigner {
   return async (template) => {
     const { signCsr } = await loadCertificates();
-    return signCsr(pair, template);
+    return signCsr({ certificate: pki.authority, key: pki.authorityKey }, template);
   };
 }
 
@@ -243,6 +242,10 @@ export const validity = (nowMs: number, days: number): Validity => ({
   notBeforeMs: nowMs - backdateMs,
   notAfterMs: nowMs + days * dayMs,
 });
+
+/** Takes a certificate that frontdesk has generated, and so has backdated. */
+export const issuedAtMs = (certificate: string): number =>
+  Date.parse(new X509Certificate(certificate).validFrom) + backdateMs;
 
 export function isFresh(pair: Pick<KeyPair, 'certificate'>, nowMs: number): boolean {
   const { validFrom, validTo } = new X509Certificate(pair.certificate);

@@ -21,7 +21,7 @@ const serverKeyPattern = /\/\.(?:service-account-keys|withdrawn)\/([^/]+)$/;
 const maxPrefixBytes = 512;
 
 /** Returns the provider and the key's name, as in `aesgcm:key1`. */
-function readEncryptionKey(value: Uint8Array): string | undefined {
+export function readEncryptionKey(value: Uint8Array): string | undefined {
   if (!isEncrypted(value)) return undefined;
   const [, , provider, , name] = Buffer.from(value.subarray(0, maxPrefixBytes))
     .toString()

@@ -2,16 +2,16 @@
 // release that does not know it still replicates it and keeps it.
 import { decodeUtf8, encodeUtf8 } from '../../runtime/text/utf8.ts';
 import {
-  maySetRecoveryKey,
+  mayChangeKeyRecords,
   recoveryKeyRecordKey,
   type KeyValueStore,
-  type RecoveryKeyTxn,
+  type KeyRecordTxn,
 } from '../../store/index.ts';
-import { parsePublicRecoveryKey, type PublicRecoveryKey } from '../pki/recovery-key.ts';
+import { parsePublicSealingKey, type PublicSealingKey } from '../pki/sealing-key.ts';
 
 export interface RecoveryKeyRecord {
   /** Undefined if the cluster has none. */
-  readonly key: PublicRecoveryKey | undefined;
+  readonly key: PublicSealingKey | undefined;
   /** The revision at which the record was written, or 0. */
   readonly modRevision: number;
   /** The store's revision at the read. */
@@ -22,22 +22,22 @@ export interface RecoveryKeyRecord {
 export async function readRecoveryKey(store: KeyValueStore): Promise<RecoveryKeyRecord> {
   const { kvs, revision } = await store.range({ key: recoveryKeyRecordKey, linearizable: false });
   const [kv] = kvs;
-  const key = kv && parsePublicRecoveryKey(decodeUtf8(kv.value));
+  const key = kv && parsePublicSealingKey(decodeUtf8(kv.value));
   return { key, modRevision: kv?.modRevision ?? 0, revision };
 }
 
 /** Resolves to false if the record has changed since `previous` was read. */
 export async function writeRecoveryKey(
   store: KeyValueStore,
-  { publicKey }: PublicRecoveryKey,
+  { publicKey }: PublicSealingKey,
   previous: RecoveryKeyRecord,
 ): Promise<boolean> {
   const key = recoveryKeyRecordKey;
-  const txn: RecoveryKeyTxn = {
+  const txn: KeyRecordTxn = {
     compare: [{ key, target: 'mod', result: 'equal', number: previous.modRevision }],
     success: [{ type: 'put', key, value: encodeUtf8(publicKey) }],
     failure: [],
-    [maySetRecoveryKey]: true,
+    [mayChangeKeyRecords]: true,
   };
   return (await store.txn(txn)).succeeded;
 }

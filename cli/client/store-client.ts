@@ -1,4 +1,10 @@
-// Calls the routes of apiserver/http/endpoints/store-routes.ts with an administrator's kubeconfig.
+// Calls the routes of apiserver/http/endpoints/store-routes.ts and key-routes.ts with an
+// administrator's kubeconfig.
+import type {
+  KeyCommand,
+  KeyProgress,
+  KeyStatus,
+} from '../../apiserver/http/endpoints/key-types.ts';
 import { ApiClient, RequestTimeoutError, ServerError } from '../../client/api-client.ts';
 import { HttpTransport } from '../../client/transport/http-transport.ts';
 import { readClientConfig, type ClientConfig } from '../../client/transport/kubeconfig-loader.ts';
@@ -11,11 +17,15 @@ import type {
 } from '../../store/index.ts';
 
 const membersPath = '/store/v1/members';
+const keysPath = '/store/v1/keys';
 const defaultTimeoutMs = 30_000;
 const noTimeout = 0;
 
 /** The path of a kubeconfig, or a function that returns its settings. */
 type ConfigSource = string | (() => Promise<ClientConfig>) | undefined;
+
+const keyCommandPath = (command: KeyCommand, memberIds: readonly string[]): string =>
+  `${keysPath}/${command}?${new URLSearchParams(memberIds.map((id) => ['member', id])).toString()}`;
 
 /** Each call reads the kubeconfig and connects, so an unused client needs neither. */
 export class StoreClient implements ClusterOperations {
@@ -71,6 +81,30 @@ export class StoreClient implements ClusterOperations {
     return token;
   }
 
+  async keyStatus(): Promise<KeyStatus> {
+    // Safe because only frontdesk serves this path.
+    return (await this.#call((client) => client.json({ path: keysPath }))) as KeyStatus;
+  }
+
+  /** Rejects with the server's reason if it would refuse `keys replace`. */
+  async checkKeyReplacement(memberIds: readonly string[]): Promise<void> {
+    const path = `${keyCommandPath('replace', memberIds)}&dryRun=true`;
+    await this.#call((client) => client.send({ method: 'POST', path }));
+  }
+
+  /** Resolves when the response ends. The command has finished only if its last progress says so. */
+  runKeyCommand(
+    command: KeyCommand,
+    memberIds: readonly string[],
+    onProgress: (progress: KeyProgress) => void,
+  ): Promise<void> {
+    return this.#readProgress('POST', keyCommandPath(command, memberIds), onProgress);
+  }
+
+  followKeyCommand(onProgress: (progress: KeyProgress) => void): Promise<void> {
+    return this.#readProgress('GET', `${keysPath}/progress`, onProgress);
+  }
+
   /** Passes the database and its digest to `save` as they arrive. */
   snapshot<T>(
     save: (chunks: AsyncIterable<Uint8Array>) => Promise<T>,
@@ -80,6 +114,18 @@ export class StoreClient implements ClusterOperations {
       async (client) => save(await client.bytes({ path: '/store/v1/snapshot', onWarning })),
       noTimeout,
     );
+  }
+
+  #readProgress(
+    method: string,
+    path: string,
+    onProgress: (progress: KeyProgress) => void,
+  ): Promise<void> {
+    return this.#call(async (client) => {
+      // Safe because only frontdesk serves these paths.
+      for await (const line of client.lines({ method, path }))
+        onProgress(JSON.parse(line) as KeyProgress);
+    }, noTimeout);
   }
 
   async #change(method: string, path: string): Promise<ChangeOutcome> {
@@ -113,7 +159,7 @@ export class StoreClient implements ClusterOperations {
         throw new Error(`${server} did not respond within ${requestTimeoutMs / 1000} s`, { cause });
       if (!(cause instanceof ServerError) || cause.code !== 404) throw cause;
       throw new Error(
-        `${server} offers no access to its store's members and snapshots. If it is an older release of frontdesk, ` +
+        `${server} offers no access to its store's members, snapshots and keys. If it is an older release of frontdesk, ` +
           'upgrade it first. For any other Kubernetes cluster, use etcdctl',
         { cause },
       );

@@ -1,6 +1,8 @@
 // `frontdesk open PATH` serves an etcd snapshot or data directory as a read-only Kubernetes API.
-import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { ManagedEncryption } from '../../apiserver/encryption/managed-encryption.ts';
+import { loadEncryptionKeys } from '../../cluster/server/keys/open-keys.ts';
 import type { Log } from '../../cluster/server/logger.ts';
 import { startBackupServer } from '../../cluster/server/time-travel/backup-server.ts';
 import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.ts';
@@ -11,11 +13,16 @@ import { detectRoot } from '../../apiserver/storage/detect-layout.ts';
 import { summarizeKeys } from '../../apiserver/storage/key-summary.ts';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.ts';
 import { terminalShell } from '../../runtime/shell/terminal-shell.ts';
-import { openBackup } from '../../store/index.ts';
+import { dataDirOfDatabase, openBackup } from '../../store/index.ts';
 import { openFlags } from './open-flags.ts';
 import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.ts';
 import { logLine } from '../output/stderr-log.ts';
 import { summaryText } from '../output/summary-text.ts';
+
+const configAdvice =
+  "some values are encrypted; to read them, pass the cluster's EncryptionConfiguration with --encryption-provider-config";
+const managedKeyAdvice =
+  'the Secrets are encrypted with a key that the cluster manages; to read them, open the directory from frontdesk recover --data-dir=NEW --from=SNAPSHOT --recovery-key=FILE';
 
 export async function open(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseArguments(openFlags, argv);
@@ -47,17 +54,20 @@ export async function open(argv: readonly string[]): Promise<number> {
       );
     const port = requireFlag(flags, 'secure-port');
     const consolePort = flags.console ? 0 : undefined;
-    const options = { port, keyRoot, encryptionConfigFile, log, consolePort };
+    const managedEncryption = new ManagedEncryption();
+    const dataDir = statSync(path).isDirectory() ? path : dataDirOfDatabase(path);
+    const isKeyringOpen = await loadEncryptionKeys(store, keyRoot, dataDir, managedEncryption);
+    const options = { port, keyRoot, encryptionConfigFile, managedEncryption, log, consolePort };
     const server = await startBackupServer(store, options);
     try {
       const stopped = waitForShutdownOrHangup();
       const kubeconfig = await writeKubeconfig(flags.kubeconfig, server.kubeconfig);
       if (server.consoleLink !== undefined) protectStdout();
       process.stdout.write(`${summaryText(summary)}\n`);
-      if (encryptionConfigFile === undefined && summary.prefixes.some((it) => it.encrypted > 0))
-        warn(
-          "some values are encrypted; to read them, pass the cluster's EncryptionConfiguration with --encryption-provider-config",
-        );
+      const isEncrypted = summary.prefixes.some((it) => it.encrypted > 0);
+      const hasKeys = encryptionConfigFile !== undefined || managedEncryption.hasKeys;
+      if (!isKeyringOpen) warn(managedKeyAdvice);
+      else if (isEncrypted && !hasKeys) warn(configAdvice);
       process.stdout.write(
         `frontdesk is ready: ${server.url} (read-only; press Ctrl-C to stop)\n` +
           `  ${terminalShell().setVariables({ KUBECONFIG: kubeconfig })}\n` +

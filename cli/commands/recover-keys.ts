@@ -3,13 +3,11 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { listEncryptionKeys } from '../../apiserver/encryption/encryption-config.ts';
+import { isManagedKey } from '../../apiserver/encryption/managed-encryption.ts';
+import { addMemberKeys, memberKeyPath } from '../../apiserver/pki/member-keys.ts';
 import { readFileIfExists, savePair, writePrivate } from '../../apiserver/pki/pki.ts';
-import {
-  parseRecoveryKeys,
-  unsealKeys,
-  type RecoveryKey,
-  type ServerKeys,
-} from '../../apiserver/pki/recovery-key.ts';
+import { unsealKeys, type ServerKeys } from '../../apiserver/pki/recovery-key.ts';
+import { parseSealingKeys, type SealingKey } from '../../apiserver/pki/sealing-key.ts';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
 import { writeOutput } from '../../runtime/files/write-output.ts';
 import { errorMessage } from '../../runtime/text/error-message.ts';
@@ -17,7 +15,7 @@ import { ensureDirectory, type RecoveryPlan, type RecoverySource } from '../../s
 
 export interface RecoveryKeyFile {
   readonly path: string;
-  readonly keys: readonly RecoveryKey[];
+  readonly keys: readonly SealingKey[];
 }
 
 export interface KeyPlanOptions {
@@ -34,9 +32,9 @@ export interface KeyPlan extends RecoveryPlan {
 
 /** No error repeats the argument or the content, because either may be a key. */
 export function readRecoveryKeyFile(path: string): RecoveryKeyFile {
-  if (parseRecoveryKeys(Buffer.from(path)).length > 0)
+  if (parseSealingKeys('recovery', Buffer.from(path)).length > 0)
     throw new Error('--recovery-key takes a file. Save the key in one, and name that');
-  const keys = parseRecoveryKeys(readFileSync(path));
+  const keys = parseSealingKeys('recovery', readFileSync(path));
   if (keys.length > 0) return { path, keys };
   throw new Error(
     `${path} is damaged, or is not a recovery key. It must have the whole line that frontdesk snapshot key printed, which starts with frontdesk-recovery-key-`,
@@ -68,6 +66,10 @@ export async function planKeys(source: RecoverySource, options: KeyPlanOptions):
 
 const hasCa = (dataDir: string): boolean => existsSync(join(dataDir, 'pki', 'ca.key'));
 
+/** The data has those keys itself, sealed to each member's key. */
+const withoutManagedKeys = (names: readonly string[]): readonly string[] =>
+  names.filter((name) => !isManagedKey(name));
+
 function planWithoutKey(source: RecoverySource, { dataDir, from }: KeyPlanOptions): KeyPlan {
   const { sealedKeys, encryptionKeys, replaced } = source;
   const keyAdvice =
@@ -79,8 +81,13 @@ function planWithoutKey(source: RecoverySource, { dataDir, from }: KeyPlanOption
       `${dataDir} has no pki/ca.key. To keep existing kubeconfigs valid, ${keyAdvice ?? 'copy pki/ from a backup or another member'} ` +
         'before you start the server. Otherwise, it creates a new CA, and users and --join need its new kubeconfig',
     );
-  const ownKeys = replaced?.encryptionKeys ?? [];
-  const missing = encryptionKeys.filter((name) => !ownKeys.includes(name));
+  if (encryptionKeys.some(isManagedKey) && !existsSync(memberKeyPath(dataDir)))
+    objections.push(
+      `the Secrets in ${from} are encrypted with a key that the cluster manages, and ${memberKeyPath(dataDir)} is missing. ` +
+        `To read them, ${keyAdvice ?? 'copy that file from a member of the cluster'}`,
+    );
+  const ownKeys = withoutManagedKeys(replaced?.encryptionKeys ?? []);
+  const missing = withoutManagedKeys(encryptionKeys).filter((name) => !ownKeys.includes(name));
   if (missing.length > 0) {
     const need = `${from} has values that only the encryption key ${missing.join(' and ')} can read`;
     warnings.push(`${need}, so the file of --encryption-provider-config must have it`);
@@ -123,7 +130,7 @@ async function planRestoredKeys(
     if (replaced?.isSameCluster !== true) objections.push(`${conflict}. --force keeps that CA`);
   }
   const configured = encryptionConfig === undefined ? [] : listEncryptionKeys(encryptionConfig);
-  const missing = encryptionKeys.filter((name) => !configured.includes(name));
+  const missing = withoutManagedKeys(encryptionKeys).filter((name) => !configured.includes(name));
   if (missing.length > 0)
     warnings.push(
       `the server that took ${from} lacked the encryption key ${missing.join(' and ')}, so the values that it encrypts stay unreadable until you add it`,
@@ -180,6 +187,11 @@ async function writePki(keys: ServerKeys, dataDir: string): Promise<readonly str
   if (keys.serviceAccountKey !== undefined && !existsSync(signingKeyPath)) {
     await writePrivate(signingKeyPath, keys.serviceAccountKey, { flush: true });
     created.push(signingKeyPath);
+  }
+  const { memberKeys = [] } = keys;
+  if (memberKeys.length > 0) {
+    if (!existsSync(memberKeyPath(dataDir))) created.push(memberKeyPath(dataDir));
+    await addMemberKeys(dataDir, memberKeys);
   }
   ignoreInGit(dataDir, writtenNames.pki);
   return created;

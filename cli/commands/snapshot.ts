@@ -44,14 +44,14 @@ async function createKey(argv: readonly string[]): Promise<void> {
   if (positionals.length > 0)
     throw new UsageError('snapshot key takes no arguments: it prints the key');
   const { StoreClient } = await import('../client/store-client.ts');
-  const { formatRecoveryKey, generateRecoveryKey } =
-    await import('../../apiserver/pki/recovery-key.ts');
-  const key = generateRecoveryKey();
+  const { formatSealingKey, generateSealingKey } =
+    await import('../../apiserver/pki/sealing-key.ts');
+  const key = generateSealingKey();
   const client = new StoreClient(flags.kubeconfig);
   const isForced = flags.force === true;
   checkKeyCanBeSet(await client.status(), isForced);
   // The cluster must not seal snapshots to a key that a full disk or a closed pipe has lost.
-  await writeOutput('-', `${formatRecoveryKey(key)}\n`, { holdsSecrets: true });
+  await writeOutput('-', `${formatSealingKey('recovery', key)}\n`, { holdsSecrets: true });
   const outcome = await client.setRecoveryKey(key.publicKey, isForced);
   if (outcome.result !== 'done')
     throw new Error(`the printed key ${key.id} could not be set: ${outcome.reason}`);

@@ -3,11 +3,15 @@ import type { Clock } from '../../runtime/time/clock.ts';
 import type { ClusterEvent, FaultInjector, Member, Trace } from '../../store/index.ts';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import type { ManagedEncryption } from '../../apiserver/encryption/managed-encryption.ts';
+import type { KeyOperations } from '../../apiserver/http/endpoints/key-types.ts';
+import type { ApiDeps } from '../../apiserver/api-deps.ts';
 import type { Release } from '../../apiserver/releases/release.ts';
 import type { Timeline } from '../../apiserver/storage/revision-timeline.ts';
 import type { Rules } from '../test-controls/rules-file.ts';
 import type { InitialObjects } from './initial-objects/initial-objects.ts';
 import type { AdmissionSetup } from './admission/enabled-plugins.ts';
+import type { KeyUsers } from './keys/key-users.ts';
 import type { ServerHost } from './server-host.ts';
 import type { ShutdownStack } from './shutdown-stack.ts';
 import type { Log } from './logger.ts';
@@ -58,12 +62,22 @@ export interface ServerDeps {
   readonly reportedRelease?: Release | undefined;
 }
 
+export interface ClusterKeys {
+  readonly operations: KeyOperations;
+  /** Takes part in the `keys` commands until the server stops. Call it once the server is ready. */
+  readonly start: (deps: Pick<ApiDeps, 'store' | 'caches'>) => void;
+}
+
 export interface ServerContext extends OpenStore, ServerDeps {
   /** The store is a backup: writes are rejected and no webhook is called. */
   readonly isBackup?: true;
   readonly trace: Trace;
-  /** Undefined if encryption at rest is not configured. */
+  /** Undefined without --encryption-provider-config. */
   readonly encryption: Encryption | undefined;
+  /** These are undefined unless the server has a data directory. */
+  readonly managedEncryption?: ManagedEncryption | undefined;
+  readonly keyUsers?: KeyUsers | undefined;
+  readonly keys?: ClusterKeys | undefined;
   /** Undefined unless the server can have peers. */
   readonly sharedSettings?: MemberSharedSettings | undefined;
   readonly lifetime: ShutdownStack;

@@ -13,7 +13,10 @@ import { RenewablePki, startCertificateRotation, type RotationDeps } from './cer
 import { openTransport } from './storage-backend/peer-transport.ts';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
 
-export type ApiListener = Pick<Listener, 'port' | 'reloadTls' | 'drain' | 'close'>;
+export type ApiListener = Pick<
+  Listener,
+  'port' | 'reloadTls' | 'reloadNamedCertificate' | 'disconnectRequests' | 'drain' | 'close'
+>;
 
 export interface ServerHost {
   /** Starts to pass requests to the handler. */

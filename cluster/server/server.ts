@@ -15,7 +15,7 @@ import {
 } from '../../controllers/registry.ts';
 import { serveCrds } from '../../apiserver/crd/crd-serving.ts';
 import type { Config } from '../flags/config.ts';
-import { createCsrSigner, type Pki } from '../../apiserver/pki/pki.ts';
+import { createCsrSigner } from '../../apiserver/pki/pki.ts';
 import { firstAddress } from '../../apiserver/pki/serving-sans.ts';
 import { Timeline } from '../../apiserver/storage/revision-timeline.ts';
 import { loadAdmissionSetup } from './admission/enabled-plugins.ts';
@@ -24,16 +24,18 @@ import { openAccessControl } from './auth/access-control.ts';
 import { createObjectFinder } from './auth/service-account-keys.ts';
 import { warnOfUnservedVersions } from './create-resource-registry.ts';
 import { warnAboutUnboundUsers } from './auth/unbound-token-users.ts';
-import type { CaBundle } from './certs/ca-bundle.ts';
+import type { CaBundle, ReopenablePki } from './certs/ca-bundle.ts';
 import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.ts';
 import { Kubeconfigs } from './certs/kubeconfigs.ts';
 import { createApi } from './create-api.ts';
 import { createControllerApi } from './create-controller-api.ts';
 import { selectControllers } from './enabled-controllers.ts';
 import { createRunningServer, type RunningServer } from './running-server.ts';
-import type { ServerContext, ServerDeps } from './server-context.ts';
+import type { KeyContext } from './keys/open-keys.ts';
+import type { ClusterKeys, ServerContext, ServerDeps } from './server-context.ts';
 import { nodeHost } from './server-host.ts';
 import { serveEtcdClients } from './serving/etcd-listener.ts';
+import { createKeyToResource } from './serving/key-to-resource.ts';
 import { serveApi, type ServedApi } from './serving/serve-api.ts';
 import { prepareForTests, readTestRules } from './serving/test-controls.ts';
 import { ShutdownStack } from './shutdown-stack.ts';
@@ -92,7 +94,8 @@ export async function startServer(
   try {
     const reloadDeps = { ...serverDeps, signal: lifetime.signal };
     const admissionSetup = await loadAdmissionSetup(config, reloadDeps);
-    const encryption = await openEncryption(config, reloadDeps);
+    const keyContext = await prepareKeys(config, serverDeps);
+    const encryption = await openEncryption(config, { ...reloadDeps, ...keyContext });
     const sharedSettings = await openSharedSettings(config, serverDeps, encryption);
     const storeDeps = { ...serverDeps, sharedSettings, trace, signal, lifetime };
     const openedStore = await openStore(config, storeDeps);
@@ -106,6 +109,8 @@ export async function startServer(
       credentials,
       admissionSetup,
       encryption,
+      managedEncryption: keyContext?.managedEncryption,
+      keyUsers: keyContext?.keyUsers,
       sharedSettings,
       simulation,
       testRules,
@@ -117,10 +122,12 @@ export async function startServer(
     const removed = openedStore.removed.then(() => {
       throw new MemberRemovedError();
     });
-    const serving = serve(config, context, controllers).catch(async (error: unknown) => {
-      if (!lifetime.signal.aborted) await openedStore.onStartFailed?.();
-      throw error;
-    });
+    const serving = openKeys(config, context, keyContext)
+      .then((keys) => serve(config, { ...context, keys }, controllers))
+      .catch(async (error: unknown) => {
+        if (!lifetime.signal.aborted) await openedStore.onStartFailed?.();
+        throw error;
+      });
     return await Promise.race([serving, openedStore.failed, removed]);
   } catch (error) {
     await lifetime.end();
@@ -183,6 +190,7 @@ async function serve(
   const testSupport = await prepareForTests(config, context, deps, served.testHooks);
   served.state.becomeReady();
   void scheduleSnapshots(context);
+  context.keys?.start(deps);
   return createRunningServer(config, context, {
     deps,
     access,
@@ -214,6 +222,7 @@ async function buildApi(
   bootstrapTokens.open(createObjectFinder(deps));
   await withRetry(() => deps.caches.start(signal));
   const keyAgreement = await checkKeys(config, context, deps, stored);
+  await keepStaleValuesFromSnapshots(context, deps);
   if (!stored.isNew) await updateDefaultObjects(config, context, deps, pki);
   const caBundle = await prepareCluster(config, context, deps, pki, controllers);
   startAuthorizers({ resources: deps.resources, caches: deps.caches, signal });
@@ -234,6 +243,44 @@ async function openSharedSettings(
   return new MemberSharedSettings(config, encryption);
 }
 
+/** Only a server with a data directory can keep the keys that its cluster manages. */
+async function prepareKeys(
+  { dataDir, inMemory }: Config,
+  { host }: ServerDeps,
+): Promise<KeyContext | undefined> {
+  if (dataDir === undefined || inMemory || host.storage) return undefined;
+  return (await import('./keys/open-keys.ts')).createKeyContext(dataDir);
+}
+
+async function openKeys(
+  config: Config,
+  context: ServerContext,
+  keyContext: KeyContext | undefined,
+): Promise<ClusterKeys | undefined> {
+  if (keyContext === undefined) return undefined;
+  const keys = await import('./keys/open-keys.ts');
+  const open = () => keys.openKeys(config, context, keyContext);
+  return retryUntilStoreAvailable(open, context.clock, context.starting);
+}
+
+/** The lessons of the playground compact the history themselves. */
+async function keepStaleValuesFromSnapshots(context: ServerContext, deps: ApiDeps): Promise<void> {
+  const { encryption, snapshots, node, store, host, lifetime } = context;
+  if (!encryption || !snapshots || !node || host.storage) return;
+  const { StaleHistory } = await import('./storage-backend/stale-history.ts');
+  const resourceOf = createKeyToResource(deps.resources, deps.layout);
+  const { signal } = lifetime;
+  const history = new StaleHistory({
+    store,
+    node,
+    encryption,
+    resourceOf,
+    layout: deps.layout,
+    signal,
+  });
+  snapshots.prepareSnapshots(() => history.compact());
+}
+
 /** A store in memory has no other server, and the playground gives all members the same keys. */
 async function checkKeys(
   config: Config,
@@ -251,7 +298,7 @@ async function prepareCluster(
   config: Config,
   context: ServerContext,
   deps: ApiDeps,
-  pki: Pki,
+  pki: ReopenablePki,
   controllers: readonly Controller[],
 ): Promise<CaBundle> {
   const { host, clock, lifetime, starting } = context;

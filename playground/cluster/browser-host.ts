@@ -83,6 +83,8 @@ export const browserHost = ({ transport, storage, onListening }: BrowserHostDeps
     return Promise.resolve({
       port,
       reloadTls: () => undefined,
+      reloadNamedCertificate: () => Promise.resolve(),
+      disconnectRequests: () => undefined,
       drain: () => Promise.resolve(),
       close: () => Promise.resolve(),
     });
@@ -99,7 +101,12 @@ export const browserHost = ({ transport, storage, onListening }: BrowserHostDeps
       kubeletCa: undefined,
       proxyClient: undefined,
     }),
-  openPki: () => Promise.resolve({ ...noPki, renew: () => Promise.resolve(false) }),
+  openPki: () =>
+    Promise.resolve({
+      ...noPki,
+      renew: () => Promise.resolve(false),
+      reopen: () => Promise.resolve(),
+    }),
   openCaBundle: () => Promise.resolve(emptyCaBundle),
   startCertificateRotation: () => undefined,
   openServiceAccountTokens(_config, _context, deps) {

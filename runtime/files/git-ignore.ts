@@ -31,6 +31,8 @@ export const writtenNames = {
       `pki/${name}.crt*`,
       `pki/${name}.key*`,
     ]),
+    'pki/member.key*',
+    'pki/peer-cas.crt*',
     'pki/service-account.key*',
     'published/authorities*',
     'published/front-proxy-cas*',

@@ -87,6 +87,6 @@ export const keywords: Record<string, string> = {
   'compatibility.html#admission-plugins': 'pod security',
   'limits.html#requests-and-objects': 'maximum size too large',
   'limits.html#connections': 'maximum watchers clients too many open files',
-  'security.html#change-the-keys': 'rotate encryption',
+  'security.html#encrypt-data-at-rest': 'rotate encryption',
   'simulated-workloads.html#what-is-simulated': 'loadbalancer ingress pvc storage hpa scheduler',
 };

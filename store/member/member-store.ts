@@ -21,7 +21,7 @@ import {
 } from '../kv.ts';
 import { checkRangeQuery, checkTxn } from '../state/mvcc/txn-validation.ts';
 import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.ts';
-import { guardRecoveryKey, recoveryKeyRecordKey } from '../recovery-key-guard.ts';
+import { guardKeyRecords } from '../key-record-guard.ts';
 import { rejectIfLearner, type MemberDeps } from './member-deps.ts';
 import type { Command } from '../state/command.ts';
 import { quotaOf } from './options.ts';
@@ -84,7 +84,7 @@ export class MemberStore implements MemberKeyValueStore {
     rejectIfLearner(this.#deps);
     checkTxn(txn, options.maxTxnOps);
     if (!isReadOnly(txn)) {
-      guardRecoveryKey(txn, () => machine.reader.range({ key: recoveryKeyRecordKey }).count > 0);
+      guardKeyRecords(txn, (key) => machine.reader.range({ key }).count > 0);
       const caller = this.#caller;
       const command: Command = caller ? { type: 'txn', txn, caller } : { type: 'txn', txn };
       const term = txn[leaderTermKey];

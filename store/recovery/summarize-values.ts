@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import type { BucketEntry } from '../backend/backend.ts';
 import { keyToString } from '../backend/sorted-map.ts';
 import type { KeyValue } from '../kv.ts';
-import { recoveryKeyRecordKey } from '../recovery-key-guard.ts';
+import { recoveryKeyRecordKey } from '../key-record-guard.ts';
 import { decodeKeyValue } from '../state/codec.ts';
 import { parseRevisionKey } from '../state/mvcc/revision.ts';
 

@@ -14,6 +14,7 @@ import { snapshotPath } from '../filters/request-info.ts';
 import { dumpReply } from '../flow-control/debug-dump.ts';
 import type { FlowController } from '../flow-control/controller.ts';
 import { inspectReply } from './inspect.ts';
+import { keyRoutes } from './key-routes.ts';
 import { storeRoutes, type StoreRoute, type StoreRouteDeps } from './store-routes.ts';
 import type { MetricsDeps } from '../metrics/endpoint.ts';
 import { jsonReply } from '../response/json-body.ts';
@@ -60,9 +61,10 @@ export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandl
   const router = express.Router({ caseSensitive: true });
   for (const [path, route] of Object.entries(createRouteTable(deps)))
     router.route(path).get(toExpressHandler(route)).all(toExpressHandler(rejectMethod));
-  for (const [method, path, route] of storeRoutes)
+  const administratorRoutes = [...storeRoutes, ...keyRoutes];
+  for (const [method, path, route] of administratorRoutes)
     router[method](path, toExpressHandler(guardStoreRoute(route, deps)));
-  for (const [, path] of storeRoutes) router.all(path, toExpressHandler(rejectMethod));
+  for (const [, path] of administratorRoutes) router.all(path, toExpressHandler(rejectMethod));
   router.use(toExpressHandler(notFoundReply));
   return async (context) => {
     // The router must match exactly the path that was authorized, which is already decoded.

@@ -22,13 +22,14 @@ import {
 } from '../../../store/index.ts';
 import { ApiError, badRequest } from '../../apimachinery/api-error.ts';
 import type { KeyPair } from '../../pki/certificates.ts';
-import { parsePublicRecoveryKey } from '../../pki/recovery-key.ts';
+import { parsePublicSealingKey } from '../../pki/sealing-key.ts';
 import { readRecoveryKey, writeRecoveryKey } from '../../storage/recovery-key-record.ts';
 import { mapStoreErrors } from '../../storage/store-errors.ts';
 import { snapshotPath } from '../filters/request-info.ts';
 import type { Output, Reply, RequestContext } from '../request-context.ts';
 import { jsonReply } from '../response/json-body.ts';
 import { warningHeader } from '../response/util.ts';
+import type { KeyOperations } from './key-types.ts';
 
 export interface StoreRouteDeps {
   /** Returns the server's CA, or throws an ApiError if this request may not receive its key. */
@@ -36,6 +37,8 @@ export interface StoreRouteDeps {
   /** Throws an ApiError unless the caller may have the key of the server's CA. */
   readonly authorizeRecoveryKey: (context: RequestContext) => void;
   readonly createJoinToken: (ca: KeyPair) => string;
+  /** Undefined if the server manages no keys. */
+  readonly keys: KeyOperations | undefined;
 }
 
 /** The caller must have checked that the user is an administrator, or may save a snapshot. */
@@ -45,7 +48,9 @@ export type StoreRoute = (
   deps: StoreRouteDeps,
 ) => Reply | Promise<Reply>;
 
-export const storeRoutes: readonly (readonly ['get' | 'post' | 'delete', string, StoreRoute])[] = [
+export type StoreRouteTable = readonly (readonly ['get' | 'post' | 'delete', string, StoreRoute])[];
+
+export const storeRoutes: StoreRouteTable = [
   ['get', '/store/v1/members', listMembers],
   ['post', '/store/v1/members', addMember],
   ['delete', '/store/v1/members', removeMember],
@@ -66,8 +71,15 @@ async function listMembers(context: RequestContext, member: MemberApi): Promise<
   return jsonReply(context, { ...status, recoveryKeyId: key?.id ?? null });
 }
 
-async function addMember(context: RequestContext, { operations }: MemberApi): Promise<Reply> {
-  return outcomeReply(context, await operations.join(parseJoinRequest(context)));
+async function addMember(
+  context: RequestContext,
+  { operations }: MemberApi,
+  { keys }: StoreRouteDeps,
+): Promise<Reply> {
+  const request = parseJoinRequest(context);
+  if (await keys?.isReplacingCa())
+    return outcomeReply(context, { result: 'postponed', reason: 'keys replace has not finished' });
+  return outcomeReply(context, await operations.join(request));
 }
 
 async function removeMember(context: RequestContext, { operations }: MemberApi): Promise<Reply> {
@@ -107,7 +119,7 @@ async function setRecoveryKey(
   { authorizeRecoveryKey }: StoreRouteDeps,
 ): Promise<Reply> {
   authorizeRecoveryKey(context);
-  const key = parsePublicRecoveryKey(context.query.get('publicKey') ?? '');
+  const key = parsePublicSealingKey(context.query.get('publicKey') ?? '');
   if (!key) throw badRequest('publicKey must be an uncompressed point of P-256, in hexadecimal');
   const store = member.storeFor();
   await mapStoreErrors(catchUp(member));

@@ -110,6 +110,9 @@ export const isReadOnlyRequest = ({ verb }: RequestInfo): boolean => readOnlyVer
 
 export const snapshotPath = '/store/v1/snapshot';
 
+/** These routes stream the progress of a `frontdesk keys` command. */
+export const keyCommandsPrefix = '/store/v1/keys/';
+
 export const testControlsPrefix = '/test-controls/';
 
 /** Long-running requests have no deadline and do not count as in flight. */
@@ -117,7 +120,8 @@ export function isLongRunning(info: RequestInfo): boolean {
   if (info.type === 'path') {
     const { path, verb } = info;
     const readsStore = path.startsWith('/inspect/') || path === snapshotPath;
-    return (readsStore && verb === 'get') || path.startsWith(testControlsPrefix);
+    if (readsStore) return verb === 'get';
+    return path.startsWith(testControlsPrefix) || path.startsWith(keyCommandsPrefix);
   }
   if (info.verb === 'watch' || info.verb === 'proxy') return true;
   return longRunningSubresources.has(info.subresource);

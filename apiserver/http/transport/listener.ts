@@ -77,7 +77,8 @@ export class Listener {
   /** The deadlines by which clients must have read their responses. */
   readonly #writeDeadlines: DeadlineQueue;
   readonly #writeTimeoutMs: number;
-  readonly #responses = new SlotArray<HttpResponse>();
+  readonly #requests = new SlotArray<RequestContext>();
+  readonly #loadNamedCertificate: ListenerConfig['loadNamedCertificate'];
   /** The open responses that are streams, which can be ended cleanly at any point. */
   readonly #streams = new WeakSet<HttpResponse>();
   #http2: Http2Connections | undefined;
@@ -88,10 +89,11 @@ export class Listener {
 
   private constructor(
     server: Server,
-    { serving, clientCas, requestTimeoutMs }: ListenerConfig,
+    { serving, clientCas, requestTimeoutMs, loadNamedCertificate }: ListenerConfig,
     clock: Clock,
   ) {
     this.#server = server;
+    this.#loadNamedCertificate = loadNamedCertificate;
     this.#tlsOptions = tlsOptionsOf(serving, clientCas);
     this.#writeTimeoutMs = requestTimeoutMs;
     this.#writeDeadlines = new DeadlineQueue(requestTimeoutMs);
@@ -106,9 +108,8 @@ export class Listener {
     failures: FailureLog,
   ): Promise<Listener> {
     const server = createHttpsServer(config);
-    const named = await config.loadNamedCertificate?.();
-    if (named) server.addContext(named.serverName, tlsOptionsOf(named, [named.clientCa]));
     const listener = new Listener(server, config, clock);
+    await listener.reloadNamedCertificate();
     const requestGate = new RequestGate();
     const closesWhenIdle = (socket: Socket): boolean => connections.closesWhenIdle(socket);
     const begin: RequestListener = (request, response, isOverStreamLimit = false) => {
@@ -173,6 +174,17 @@ export class Listener {
     trustIntermediateCas(this.#server);
   }
 
+  /** Node.js uses the context that was added last. */
+  async reloadNamedCertificate(): Promise<void> {
+    const named = await this.#loadNamedCertificate?.();
+    if (named) this.#server.addContext(named.serverName, tlsOptionsOf(named, [named.clientCa]));
+  }
+
+  /** Breaks off the selected requests, including watches and upgraded connections. */
+  disconnectRequests(isSelected: (context: RequestContext) => boolean): void {
+    for (const context of this.#requests.items().filter(isSelected)) context.disconnect();
+  }
+
   /**
    * Ends open streams, gives in-flight requests a grace period, and then closes all connections.
    * The server is closed last, because Node.js destroys connections whose response has ended but is
@@ -200,7 +212,7 @@ export class Listener {
     this.#http2?.sendGoAway();
     // Let the RequestGate start the requests that have been received.
     await setImmediate();
-    for (const response of this.#responses.items())
+    for (const { response } of this.#requests.items())
       if (response.headersSent && this.#streams.has(response)) response.end();
     if (lingerMs > 0) await sleep(this.#clock, lingerMs);
     await this.#responsesDone(graceMs);
@@ -213,7 +225,7 @@ export class Listener {
       // Repeat, because a connection is tracked by the server only after its TLS handshake.
       const closeAll = (): void => {
         this.#server.closeAllConnections();
-        for (const response of this.#responses.items()) response.destroy();
+        for (const { response } of this.#requests.items()) response.destroy();
         cancel = this.#clock.after(closeRetryMs, () => {
           this.#http2?.destroy();
           closeAll();
@@ -224,10 +236,10 @@ export class Listener {
   }
 
   #responsesDone(graceMs: number): Promise<void> {
-    if (this.#responses.size === 0) return Promise.resolve();
+    if (this.#requests.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
       let cancel = this.#clock.after(graceMs, () => {
-        if (this.#responses.items().some(({ headersSent }) => headersSent))
+        if (this.#requests.items().some(({ response }) => response.headersSent))
           cancel = this.#clock.after(sendingGraceMs, resolve);
         else resolve();
       });
@@ -252,10 +264,10 @@ export class Listener {
 
   async #serve(context: RequestContext, handler: Handler, failures: FailureLog): Promise<void> {
     const { response } = context;
-    const slot = this.#responses.add(response);
+    const slot = this.#requests.add(context);
     context.onFinish(() => {
-      this.#responses.delete(slot);
-      if (this.#responses.size === 0) this.#onIdle?.();
+      this.#requests.delete(slot);
+      if (this.#requests.size === 0) this.#onIdle?.();
     });
     try {
       const reply = await handler(context);

@@ -1,5 +1,6 @@
 // Manages the keys of ServiceAccount tokens: this server's signing key, the verification keys from
 // flags, and the public keys of other servers that share the store. Private keys are never shared.
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FindObject } from '../../../apiserver/auth/authentication/bound-object-lookup.ts';
 import {
@@ -24,7 +25,12 @@ import {
 } from '../file-watcher.ts';
 import type { ReadText } from '../../../apiserver/apimachinery/settings-text.ts';
 import { readFlagFile } from '../flag-files.ts';
-import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.ts';
+import {
+  publishNext,
+  publishAndWatch,
+  toOwnKey,
+  type SharedPemType,
+} from '../certs/shared-ca-bundle.ts';
 import type { CaBundleDeps } from '../certs/ca-bundle.ts';
 import { retryUntilStoreAvailable } from '../storage-backend/read-retry-store.ts';
 
@@ -76,18 +82,18 @@ export function createObjectFinder({
 
 async function openKeys(
   config: Config,
-  { store, clock, lifetime, log, starting }: KeysContext,
+  context: KeysContext,
   root: string,
 ): Promise<() => ServiceAccountKeySet> {
-  const { keyFiles } = config.accountTokens;
+  const { clock, lifetime, log, starting, keyUsers } = context;
   const initialKey = await openSigningKey(config);
   let { signing } = initialKey;
   const { signal } = lifetime;
-  const keysFromFlags = await watchKeyFiles(keyFiles, { clock, log, signal }, () => {
+  const keysFromFlags = await watchKeyFiles(config, { clock, log, signal }, () => {
     rebuildKeys();
   });
   /** Previous signing keys, so that tokens issued before a rotation stay valid. */
-  const previousKeys: SigningKey[] = [];
+  let previousKeys: readonly SigningKey[] = [];
   let peerKeys: readonly ServiceAccountKey[] = [];
   let keys: ServiceAccountKeySet;
   const setPeerKeys = (shared: readonly string[]): void => {
@@ -100,11 +106,9 @@ async function openKeys(
   };
   rebuildKeys();
   const sharingOptions = {
-    store,
-    clock,
+    ...context,
     signal,
     root,
-    log,
     dataDir: config.dataDir,
     pemType: publicKeys,
     getOwnPem: () => publicKeyPem(signing),
@@ -118,7 +122,7 @@ async function openKeys(
           cause,
         });
       });
-    previousKeys.push(signing);
+    previousKeys = [...previousKeys, signing];
     signing = key;
     rebuildKeys();
   };
@@ -133,8 +137,17 @@ async function openKeys(
   // Only this step is retried, because each attempt at the others would add its file watchers.
   const publish = (): Promise<readonly string[]> => publishAndWatch(sharingOptions);
   if (!config.inMemory) setPeerKeys(await retryUntilStoreAvailable(publish, clock, starting));
+  const replaceSigningKey = async (): Promise<void> => {
+    ({ signing } = await openSigningKey(config));
+    previousKeys = [];
+  };
+  keyUsers?.keys.push(toOwnKey(sharingOptions, replaceSigningKey, () => readWriteTimeMs(path)));
   return () => keys;
 }
+
+/** A key has no date of its own. */
+const readWriteTimeMs = (path = ''): number | undefined =>
+  statSync(path, { throwIfNoEntry: false })?.mtimeMs;
 
 const publicKeyPem = ({ publicKey }: SigningKey): string =>
   publicKey.export({ type: 'spki', format: 'pem' });
@@ -192,7 +205,7 @@ function parseStoredKey(path: string, pem: string): SigningKey {
 }
 
 function watchKeyFiles(
-  paths: readonly string[],
+  { accountTokens: { keyFiles: paths } }: Config,
   deps: ReloadDeps,
   onChange: () => void,
 ): Promise<() => ReturnType<typeof parseServiceAccountKeys>[]> {

@@ -8,9 +8,10 @@ import type { Clock } from '../../../runtime/time/clock.ts';
 import type { KeyValueStore } from '../../../store/index.ts';
 import { buildAuthenticationInfo } from '../auth/extension-apiserver-authentication.ts';
 import type { Credentials } from './credential-files.ts';
+import type { KeyUsers } from '../keys/key-users.ts';
 import type { Log } from '../logger.ts';
 import type { ShutdownStack } from '../shutdown-stack.ts';
-import { publishAndWatch } from './shared-ca-bundle.ts';
+import { publishAndWatch, toOwnKey, type SharedPemOptions } from './shared-ca-bundle.ts';
 
 export interface CaBundleDeps {
   readonly store: KeyValueStore;
@@ -18,6 +19,7 @@ export interface CaBundleDeps {
   readonly lifetime: Pick<ShutdownStack, 'signal' | 'defer'>;
   readonly credentials: Credentials;
   readonly log: Log;
+  readonly keyUsers?: KeyUsers | undefined;
 }
 
 export interface CaBundle {
@@ -35,6 +37,10 @@ export interface CaBundle {
   serve(consumers: CaConsumers, onChange: () => Promise<void>): Promise<void>;
   /** Signals that this server's credentials or certificates were replaced. */
   renewed(): void;
+}
+
+export interface ReopenablePki extends Pki {
+  reopen(): Promise<void>;
 }
 
 /** The components that depend on the CA bundle. */
@@ -56,10 +62,11 @@ const createSubscribe =
 /** An in-memory store has no other servers, so nothing is published to it. */
 export async function openCaBundle(
   config: Config,
-  { store, clock, lifetime, credentials, log }: CaBundleDeps,
+  deps: CaBundleDeps,
   root: string,
-  pki: Pki,
+  pki: ReopenablePki,
 ): Promise<CaBundle> {
+  const { lifetime, credentials, log, keyUsers } = deps;
   let caCertificates: readonly string[] = [pki.authority];
   let updateConsumers: () => Promise<void> = () => Promise.resolve();
   const listeners = new Set<() => void>();
@@ -70,19 +77,21 @@ export async function openCaBundle(
     });
   };
   if (!config.inMemory) {
-    caCertificates = await publishAndWatch({
-      store,
-      clock,
+    const options: SharedPemOptions = {
+      ...deps,
       signal: lifetime.signal,
       root,
-      log,
       getOwnPem: () => pki.authority,
       dataDir: config.dataDir,
       onChange: (certificates) => {
         caCertificates = certificates;
         notify();
       },
-    });
+    };
+    caCertificates = await publishAndWatch(options);
+    const ownKey = toOwnKey(options, () => pki.reopen());
+    // The old CA must not be revoked unless the owner has a kubeconfig from the new one.
+    keyUsers?.keys.push({ ...ownKey, reload: () => ownKey.reload().then(updateConsumers) });
   }
   return {
     get caCertificates() {

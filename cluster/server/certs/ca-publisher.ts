@@ -18,6 +18,8 @@ export interface PublishOptions {
   readonly pem: string;
   /** True if the private key is stored in a data directory. */
   readonly isPersistent: boolean;
+  /** Returns true once the entry's lease must end, although the server goes on. */
+  readonly isReplaced: () => boolean;
   /** Called when the lease cannot be kept alive, which is retried. */
   readonly onError: (error: unknown) => void;
 }
@@ -61,18 +63,19 @@ async function putLeased(options: PublishOptions): Promise<bigint> {
 
 async function keepAlive(options: PublishOptions, initialLease: bigint): Promise<void> {
   const { store, clock, signal } = options;
+  const hasEnded = (): boolean => signal.aborted || options.isReplaced();
   let lease = initialLease;
   for (;;) {
     await sleep(clock, renewIntervalMs, signal);
     try {
-      if (signal.aborted) {
+      if (hasEnded()) {
         await store.revokeLease(lease);
         return;
       }
       await store.keepLeaseAlive(lease);
     } catch (error) {
       // If revocation failed, the lease expires on its own.
-      if (signal.aborted) return;
+      if (hasEnded()) return;
       // Publish again if the lease expired during an outage. Other errors are retried next time.
       if (error instanceof StoreError && error.code === 'lease-not-found')
         lease = (await putLeased(options).catch(options.onError)) ?? lease;

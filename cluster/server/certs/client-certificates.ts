@@ -7,15 +7,23 @@ import { systemTimeMs } from '../../../runtime/time/clock.ts';
 /** The default RBAC objects bind this user to the ClusterRole `system:kubelet-api-admin`. */
 const kubeletClientName = 'system:kube-apiserver-kubelet-client';
 
-/** Returns a function that issues a certificate, and then returns it until it nears expiry. */
-export function issueOnDemand(issue: (nowMs: number) => Promise<KeyPair>): () => Promise<KeyPair> {
-  let issued: KeyPair | undefined;
+/** Returns a function that issues a certificate, and reuses it until it nears expiry or its CA changes. */
+export function issueOnDemand(
+  getCa: () => string,
+  issue: (nowMs: number) => Promise<KeyPair>,
+): () => Promise<KeyPair> {
+  let issued: { readonly ca: string; readonly pair: KeyPair } | undefined;
   return async () => {
     const nowMs = systemTimeMs();
-    if (issued === undefined || !isFresh(issued, nowMs)) issued = await issue(nowMs);
-    return issued;
+    const ca = getCa();
+    if (issued?.ca !== ca || !isFresh(issued.pair, nowMs))
+      issued = { ca, pair: await issue(nowMs) };
+    return issued.pair;
   };
 }
 
 export const generatedKubeletClient = (pki: Pki): (() => Promise<KeyPair>) =>
-  issueOnDemand((nowMs) => issueClientCertificate(pki, { commonName: kubeletClientName }, nowMs));
+  issueOnDemand(
+    () => pki.authority,
+    (nowMs) => issueClientCertificate(pki, { commonName: kubeletClientName }, nowMs),
+  );

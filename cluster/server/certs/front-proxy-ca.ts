@@ -14,36 +14,51 @@ import {
 import { systemTimeMs } from '../../../runtime/time/clock.ts';
 import type { ServerContext } from '../server-context.ts';
 import { issueOnDemand } from './client-certificates.ts';
-import { caCertificates, publishAndWatch } from './shared-ca-bundle.ts';
+import {
+  caCertificates,
+  publishAndWatch,
+  toOwnKey,
+  type SharedPemOptions,
+} from './shared-ca-bundle.ts';
 
 /** Returns a function that provides the client certificate. */
 export async function openFrontProxyCa(
   { dataDir, inMemory }: Config,
-  { store, clock, lifetime, log, credentials }: ServerContext,
+  { store, clock, lifetime, log, credentials, keyUsers }: ServerContext,
   root: string,
   onChange: () => void,
 ): Promise<() => Promise<KeyPair>> {
   const directory = inMemory ? undefined : dataDir && join(dataDir, 'pki');
-  const options = { directory, persists: true, nowMs: systemTimeMs() };
-  const ca = await openCa(options, 'front-proxy-ca', frontProxyCaName);
-  credentials.generatedProxyCas = inMemory
-    ? [ca.certificate]
-    : await publishAndWatch({
-        pemType: { ...caCertificates, keyPrefix: '.front-proxy-cas' },
-        store,
-        clock,
-        signal: lifetime.signal,
-        root,
-        log,
-        dataDir,
-        getOwnPem: () => ca.certificate,
-        onChange: (certificates) => {
-          credentials.generatedProxyCas = certificates;
-          onChange();
-        },
-      });
+  const open = (): Promise<KeyPair> =>
+    openCa(
+      { directory, persists: true, nowMs: systemTimeMs() },
+      'front-proxy-ca',
+      frontProxyCaName,
+    );
+  let ca = await open();
+  const options: SharedPemOptions = {
+    pemType: { ...caCertificates, keyPrefix: '.front-proxy-cas' },
+    store,
+    clock,
+    signal: lifetime.signal,
+    root,
+    log,
+    dataDir,
+    getOwnPem: () => ca.certificate,
+    onChange: (certificates) => {
+      credentials.generatedProxyCas = certificates;
+      onChange();
+    },
+  };
+  credentials.generatedProxyCas = inMemory ? [ca.certificate] : await publishAndWatch(options);
+  const reopen = async (): Promise<void> => {
+    ca = await open();
+  };
+  keyUsers?.keys.push(toOwnKey(options, reopen));
   const subject = { commonName: frontProxyClientName };
-  return issueOnDemand((nowMs) =>
-    Promise.resolve(createClientCertificate(ca, subject, validity(nowMs, leafValidityDays))),
+  return issueOnDemand(
+    () => ca.certificate,
+    (nowMs) =>
+      Promise.resolve(createClientCertificate(ca, subject, validity(nowMs, leafValidityDays))),
   );
 }

@@ -1,5 +1,5 @@
-// Mutual TLS between the members of a cluster, from the CA that they share. It needs no files of its
-// own. See apiserver/pki/member-certificate.ts for the role that both ends check.
+// Mutual TLS between the members of a cluster, from the CA that they share. See
+// apiserver/pki/member-certificate.ts for the role that both ends check.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NamedCertificate } from '../../../apiserver/http/transport/listener.ts';
@@ -13,12 +13,14 @@ import {
   caCommonName,
   isGeneratedCa,
   openCa,
+  readFileIfExists,
   saveReceivedCa,
   type Pki,
 } from '../../../apiserver/pki/pki.ts';
 import { ignoreInGit, writtenNames } from '../../../runtime/files/git-ignore.ts';
 import { systemTimeMs } from '../../../runtime/time/clock.ts';
-import type { PeersTls } from '../../../store/index.ts';
+import type { ListenerTls } from '../../../runtime/net/listen.ts';
+import type { PeersTls, PeerTls } from '../../../store/index.ts';
 import { UsageError, type Config } from '../../flags/config.ts';
 
 export const peersUseClusterCa = ({ store: { peers } }: Config): boolean =>
@@ -52,14 +54,40 @@ export class FirstCa {
   }
 }
 
-/**
- * The caller must have locked the data directory, in which this may generate the CA.
- * @param heldCa The CA of a member without data, which stores it only once its start is accepted.
- */
-export async function loadMemberTls(
-  dataDir: string,
-  heldCa: KeyPair | undefined,
-): Promise<PeersTls> {
+/** While `keys replace` runs, this file has both the old and the new CA, which peers may use. */
+export const peerCasPath = (dataDir: string): string => join(dataDir, 'pki', 'peer-cas.crt');
+
+interface TlsSettings {
+  readonly listenTls: ListenerTls;
+  readonly tls: PeerTls;
+}
+
+export class MemberTls {
+  readonly #dataDir: string;
+  #reloaded: TlsSettings | undefined;
+
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
+  }
+
+  /**
+   * The caller must have locked the data directory, in which this may generate the CA.
+   * @param heldCa The CA of a member without data, which stores it only once its start is accepted.
+   */
+  async load(heldCa: KeyPair | undefined): Promise<PeersTls> {
+    const { listenTls, tls } = await readSettings(this.#dataDir, heldCa);
+    return {
+      listenTls: { ...listenTls, latest: () => this.#reloaded?.listenTls },
+      tls: { ...tls, latest: () => this.#reloaded?.tls },
+    };
+  }
+
+  async reload(): Promise<void> {
+    this.#reloaded = await readSettings(this.#dataDir, undefined);
+  }
+}
+
+async function readSettings(dataDir: string, heldCa: KeyPair | undefined): Promise<TlsSettings> {
   const ca = heldCa ?? (await openOwnCa(dataDir));
   const { certificate, key } = await issueMemberCertificate(ca);
   const common = {
@@ -68,7 +96,9 @@ export async function loadMemberTls(
     minVersion: 'TLSv1.3',
     checkCertificate: checkMemberRole,
   } as const;
-  const trusted = Buffer.from(ca.certificate);
+  const trusted = Buffer.from(
+    ca.certificate + ((await readFileIfExists(peerCasPath(dataDir))) ?? ''),
+  );
   const otherCaAdvice =
     'That member has probably lost its data, or was started with another --data-dir or in another working directory. ' +
     'Stop it, and start it on its own data directory, or on an empty one with --join. ' +

@@ -1,12 +1,13 @@
-// Records in the data directory which CAs and public keys this server has published. If it restarts
-// with a different key, it withdraws all earlier ones, so that replacing a stolen key revokes it. A
-// key change at runtime is a rotation, and earlier signatures stay valid. Withdrawn keys are recorded
+// Records in the data directory which CAs and public keys this server has published, because nothing
+// else shows that its key was replaced while it was stopped. It then withdraws every key of that type,
+// since a lost member cannot withdraw its own. Running servers publish theirs again. A key change at
+// runtime is a rotation, and earlier signatures stay valid. This server's withdrawn keys are recorded
 // too, because a restore of an earlier snapshot brings them back.
 import { join, posix } from 'node:path';
 import { readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.ts';
 import { encodeKey } from '../../../apiserver/storage/keys.ts';
 import type { Clock } from '../../../runtime/time/clock.ts';
-import { ensureDirectory, type KeyValueStore, type Op } from '../../../store/index.ts';
+import { ensureDirectory, prefixEnd, type KeyValueStore, type Op } from '../../../store/index.ts';
 import type { Log } from '../logger.ts';
 import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.ts';
 
@@ -24,46 +25,75 @@ export interface PublishedKeyRecord {
   readonly key: string;
 }
 
+/** Maps each `keyType` to its name in `frontdesk keys status`. */
+export const publishedKeyTypes = {
+  authorities: 'ca',
+  'service-account-keys': 'service-account',
+  'front-proxy-cas': 'front-proxy-ca',
+} as const;
+
+export function deleteAllPublished(root: string, keyType: string): Op {
+  const key = encodeKey(`${root}/.${keyType}/`);
+  return { type: 'delete', key, end: prefixEnd(key) };
+}
+
 /** Returns the storage key whose presence says that a server has withdrawn the entry at `key`. */
 export const withdrawalMarkerOf = (root: string, key: string): string =>
   `${root}/.withdrawn/${posix.basename(key)}`;
 
+/** The keys under another --etcd-prefix belong to another cluster, where they are still current. */
+const isOfCluster = ({ root }: PublishedKeyRecord, key: string): boolean =>
+  key.startsWith(`${root}/.`);
+
+const earlierKeysIn = (record: PublishedKeyRecord, keys: readonly string[]): readonly string[] =>
+  keys.filter((key) => isOfCluster(record, key) && key !== record.key);
+
+const withdrawnFileOf = ({ keyType }: PublishedKeyRecord): string => `${keyType}.withdrawn`;
+
 /** Must be called at startup, before `key` is published. */
-export async function withdrawReplaced(record: PublishedKeyRecord): Promise<void> {
-  const { store, root, key: currentKey } = record;
-  const withdrawnFile = `${record.keyType}.withdrawn`;
-  // The keys under another --etcd-prefix belong to another cluster, where they are still current.
-  const isOfThisCluster = (key: string): boolean => key.startsWith(`${root}/.`);
-  const isReplaced = (key: string): boolean => isOfThisCluster(key) && key !== currentKey;
-  const withdrawn = await readRecord(record, withdrawnFile);
-  for (const key of withdrawn.filter(isReplaced)) {
-    const marker = encodeKey(withdrawalMarkerOf(root, key));
-    const { count } = await store.range({ key: marker, countOnly: true });
-    if (count === 0) await withdraw(record, key);
+export async function withdrawIfReplaced(record: PublishedKeyRecord): Promise<void> {
+  const { store, root } = record;
+  const exists = async (key: string): Promise<boolean> =>
+    (await store.range({ key: encodeKey(key), countOnly: true })).count > 0;
+  for (const key of earlierKeysIn(record, await readRecord(record, withdrawnFileOf(record)))) {
+    if (await exists(withdrawalMarkerOf(root, key))) continue;
+    // The store is from before the replacement, and so has the other keys of that time too.
+    if (await exists(key)) await deleteAll(record);
+    await markWithdrawn(record, key);
   }
 
-  const earlier = await readRecord(record);
-  if (earlier.findLast(isOfThisCluster) === currentKey) return;
-  const replaced = earlier.filter(isReplaced);
-  for (const key of replaced) await withdraw(record, key);
-  if (replaced.length > 0)
-    await writeRecord(record, [...new Set([...withdrawn, ...replaced])], withdrawnFile);
-  await writeRecord(record, [...earlier.filter((key) => !isOfThisCluster(key)), currentKey]);
+  const published = await readRecord(record);
+  const last = published.findLast((key) => isOfCluster(record, key));
+  if (last === undefined) await recordRotation(record);
+  else if (last !== record.key) await withdrawAll(record);
 }
 
-async function withdraw(record: PublishedKeyRecord, key: string): Promise<void> {
-  const { store, log, root } = record;
-  const write = async (...success: Op[]): Promise<void> => {
-    await store.txn({ compare: [], success, failure: [] });
-  };
-  const remove: Op = { type: 'delete', key: encodeKey(key) };
-  const marker = encodeKey(withdrawalMarkerOf(root, key));
+/** Withdraws every key of this type. It must be called before `key` is published. */
+export async function withdrawAll(record: PublishedKeyRecord): Promise<void> {
+  const published = await readRecord(record);
+  const replaced = earlierKeysIn(record, published);
+  await deleteAll(record);
+  for (const key of replaced) await markWithdrawn(record, key);
+  const withdrawn = await readRecord(record, withdrawnFileOf(record));
+  await writeRecord(record, [...new Set([...withdrawn, ...replaced])], withdrawnFileOf(record));
+  await writeRecord(record, [...published.filter((key) => !isOfCluster(record, key)), record.key]);
+}
+
+async function write({ store }: PublishedKeyRecord, ...success: Op[]): Promise<void> {
+  await store.txn({ compare: [], success, failure: [] });
+}
+
+/** A full store accepts this, but not a marker. */
+const deleteAll = (record: PublishedKeyRecord): Promise<void> =>
+  write(record, deleteAllPublished(record.root, record.keyType));
+
+async function markWithdrawn(record: PublishedKeyRecord, key: string): Promise<void> {
+  const marker = encodeKey(withdrawalMarkerOf(record.root, key));
   const mark: Op = { type: 'put', key: marker, value: new Uint8Array() };
-  // A full store accepts only the deletion. Another server may publish the key again before the
-  // marker exists, so the deletion is repeated with it.
-  await write(remove);
-  await deferWhileAlarmed(`withdraw ${key}`, () => write(mark, remove), record);
-  log('replaced key withdrawn from the store', { key });
+  // Another server may have published the key again before the marker exists.
+  const remove: Op = { type: 'delete', key: encodeKey(key) };
+  await deferWhileAlarmed(`withdraw ${key}`, () => write(record, mark, remove), record);
+  record.log('replaced key withdrawn from the store', { key });
 }
 
 /** Must be called on rotation, before `key` is published. */

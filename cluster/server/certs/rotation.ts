@@ -51,6 +51,11 @@ export class RenewablePki implements Pki {
     return this.#pki.admin;
   }
 
+  /** Reads the CA from its files again, and issues the certificates that it has not signed. */
+  async reopen(): Promise<void> {
+    this.#pki = await openPki({ ...this.#options, nowMs: systemTimeMs() });
+  }
+
   /**
    * Returns false if the current certificates are valid for more than a month, and cover `moreHosts`.
    * Later renewals keep those hosts.
@@ -60,7 +65,10 @@ export class RenewablePki implements Pki {
       ...this.#options,
       hosts: [...new Set([...this.#options.hosts, ...moreHosts])],
     };
-    const renewed = await openPki({ ...this.#options, nowMs, current: this.#pki });
+    const current = this.#pki;
+    const renewed = await openPki({ ...this.#options, nowMs, current });
+    // The CA may have been replaced meanwhile.
+    if (current !== this.#pki) return false;
     if (renewed.serving === this.serving && renewed.admin === this.admin) return false;
     this.#pki = renewed;
     return true;
@@ -69,7 +77,7 @@ export class RenewablePki implements Pki {
 
 export interface RotationDeps extends Omit<CaBundleDeps, 'credentials'> {
   readonly credentials: MutableCredentials;
-  readonly pki: Pki & Pick<RenewablePki, 'renew'>;
+  readonly pki: Pki & Pick<RenewablePki, 'renew' | 'reopen'>;
   /** `renewed()` makes the listener, the authenticator and subscribers load the new certificates. */
   readonly trust: Pick<CaBundle, 'renewed'>;
 }

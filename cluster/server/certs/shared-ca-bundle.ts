@@ -1,21 +1,24 @@
 // Lets servers that share a store trust each other. Each publishes its CA certificate and its
-// ServiceAccount public key there, so client certificates and tokens work on every server. No
-// private key is ever stored there. disclose-ca.ts sends the CA's key directly to a joining member.
+// ServiceAccount public key there, so client certificates and tokens work on every server. These
+// entries have no private key. disclose-ca.ts sends the CA's key directly to a joining member.
 //
 // This adds no exposure: the values are public, and write access to these storage keys already
 // implies write access to every object.
 import { X509Certificate } from 'node:crypto';
 import { decodeUtf8 } from '../../../runtime/text/utf8.ts';
+import { issuedAtMs } from '../../../apiserver/pki/pki.ts';
 import { encodeKey } from '../../../apiserver/storage/keys.ts';
 import { sleep, type Clock } from '../../../runtime/time/clock.ts';
 import { prefixEnd, type KeyValueStore } from '../../../store/index.ts';
+import type { OwnKey } from '../keys/key-users.ts';
 import type { Log } from '../logger.ts';
 import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.ts';
 import { publishPem } from './ca-publisher.ts';
 import {
   recordRotation,
   withdrawalMarkerOf,
-  withdrawReplaced,
+  withdrawAll,
+  withdrawIfReplaced,
   type PublishedKeyRecord,
 } from './published-keys.ts';
 
@@ -67,7 +70,7 @@ const taskOf = (options: SharedPemOptions): string => `share the keys in ${prefi
 export async function publishAndWatch(options: SharedPemOptions): Promise<readonly string[]> {
   const { signal } = options;
   const ownPem = options.getOwnPem();
-  await updateRecord(options, ownPem, withdrawReplaced);
+  await updateRecord(options, ownPem, withdrawIfReplaced);
   await deferWhileAlarmed(taskOf(options), () => publish(options, ownPem), options);
   const initial = await readEntries(options);
   void watchEntries(options, initial.revision);
@@ -80,6 +83,29 @@ export async function publishNext(options: SharedPemOptions, next: string): Prom
   await updateRecord(options, next, recordRotation);
   await publish(options, next);
 }
+
+/**
+ * @param load Replaces the result of `getOwnPem` with the key that is now in pki/.
+ * @param getCreatedAtMs Defaults to the time at which the certificate was issued.
+ */
+export const toOwnKey = (
+  options: SharedPemOptions,
+  load: () => Promise<void>,
+  getCreatedAtMs = (): number | undefined => issuedAtMs(options.getOwnPem()),
+): OwnKey => ({
+  describe: () => ({
+    storageKey: storageKeyOf(options, options.getOwnPem()),
+    createdAtMs: getCreatedAtMs(),
+  }),
+  reload: async () => {
+    await load();
+    const pem = options.getOwnPem();
+    // The old keys must not be trusted beside the new one while the store deletes them.
+    options.onChange([pem]);
+    await updateRecord(options, pem, withdrawAll);
+    await publish(options, pem);
+  },
+});
 
 /** The data directory records what was published, so that a restart can withdraw a replaced key. */
 async function updateRecord(
@@ -104,6 +130,7 @@ const publish = (options: SharedPemOptions, pem: string): Promise<void> =>
     key: storageKeyOf(options, pem),
     withdrawalMarker: withdrawalMarkerOf(options.root, storageKeyOf(options, pem)),
     isPersistent: options.dataDir !== undefined,
+    isReplaced: () => options.dataDir !== undefined && options.getOwnPem() !== pem,
     onError: (error) => {
       reportFailure(options, error);
     },

@@ -176,5 +176,8 @@ export async function openConsole({
     shell: terminalShell().name,
   });
   context.lifetime.defer(() => consoleServer.close());
+  context.keyUsers?.onReplaced(() => {
+    consoleServer.endSessions();
+  });
   return consoleServer;
 }

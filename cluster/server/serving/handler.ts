@@ -188,6 +188,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       discloseCa: handlerDeps.discloseCa,
       authorizeRecoveryKey: handlerDeps.authorizeRecoveryKey,
       createJoinToken: handlerDeps.createJoinToken,
+      keys: handlerDeps.keys,
       keyRoot: apiDeps.layout.root,
       apiPaths: () => apiPathsOf(servedGroups(resources, aggregated())),
     },

@@ -2,6 +2,7 @@
 import { withListenFlags } from '../../../runtime/net/listen-error.ts';
 import type { TestHooks } from '../../../apiserver/http/filter-chain.ts';
 import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.ts';
+import { keyCommandsPrefix } from '../../../apiserver/http/filters/request-info.ts';
 import { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.ts';
 import { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.ts';
 import type { Config } from '../../flags/config.ts';
@@ -120,6 +121,7 @@ export async function serveApi(
     authorizeRecoveryKey: (request) => {
       authorizeRecoveryKey(request, access.authenticator, pki);
     },
+    keys: context.keys?.operations,
     identifyJoiner: (request) => identifyJoiner(request, pki),
     createJoinToken: (ca) => createJoinToken(ca, addressOf(hostForJoiners(config)), systemTimeMs()),
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
@@ -138,6 +140,7 @@ export async function serveApi(
     });
   bound.listener = listener;
   lifetime.defer(() => listener.close());
+  context.keyUsers?.onReplaced(() => endEarlierRequests(listener));
   return {
     listener,
     testHooks: handlerDeps.testHooks,
@@ -147,6 +150,12 @@ export async function serveApi(
     metrics,
     state,
   };
+}
+
+/** The caller of `keys replace` must learn that it has finished, and gets nothing but that. */
+async function endEarlierRequests(listener: ApiListener): Promise<void> {
+  listener.disconnectRequests(({ info }) => !info.path.startsWith(keyCommandsPrefix));
+  await listener.reloadNamedCertificate();
 }
 
 function createHistoricalApis(

@@ -2,7 +2,7 @@
 //
 //   ResourceStorage   one per resource. It traces its writes, and fences those of controllers.
 //   WatchCacheManager serves its reads.
-//   EncryptingStore   only with --encryption-provider-config. All that is above sees plain values.
+//   EncryptingStore   only if the data can be encrypted. All that is above sees plain values.
 //   HeapGuardStore    only with --etcd-servers. The embedded member checks the heap itself.
 //   context.store     the backend: an etcd client, or the embedded member (open-store.ts). Either
 //                     retries a read that a leader change has interrupted.
@@ -25,7 +25,10 @@ import { HeapGuardStore } from './heap-guard-store.ts';
 
 type StorageContext = Pick<ServerContext, 'store' | 'clock' | 'memory'> &
   Partial<
-    Pick<ServerContext, 'encryption' | 'trace' | 'timeline' | 'faultInjector' | 'isExternal'>
+    Pick<
+      ServerContext,
+      'encryption' | 'managedEncryption' | 'trace' | 'timeline' | 'faultInjector' | 'isExternal'
+    >
   >;
 
 export interface StorageLayers {
@@ -41,15 +44,18 @@ export function createStorage(
   layout: KeyLayout,
 ): StorageLayers {
   const { store: backend, clock, memory } = context;
-  const { encryption, trace, timeline, faultInjector, isExternal } = context;
+  const { encryption, managedEncryption, trace, timeline, faultInjector, isExternal } = context;
   const guarded = isExternal ? new HeapGuardStore(backend, memory) : backend;
   const reloadUnreadable = (): void => {
     caches.reloadUnreadable();
   };
   // The caches of an earlier revision are temporary, and a listener would keep them in memory.
   const onKeysReloaded = backend.isHistorical ? undefined : reloadUnreadable;
+  const resourceOf = createKeyToResource(resources, layout);
   const store =
-    encryption?.wrap(guarded, createKeyToResource(resources, layout), onKeysReloaded) ?? guarded;
+    encryption?.wrap(guarded, resourceOf, onKeysReloaded) ??
+    managedEncryption?.wrap(guarded, resourceOf) ??
+    guarded;
   const caches = new WatchCacheManager(store, layout, clock, { trace, memory });
 
   const writeRulesOf = (resource: Resource): WriteRules => ({

@@ -9,7 +9,6 @@
 import type { ApiDeps } from '../../../apiserver/api-deps.ts';
 import {
   canReadAllWrites,
-  hasOnlyIdentity,
   lacksKeyOf,
   type KeySummary,
 } from '../../../apiserver/encryption/key-summary.ts';
@@ -28,7 +27,7 @@ import {
 } from '../../../store/index.ts';
 import { RetryableReloadError } from '../file-watcher.ts';
 import { createKeyToResource } from '../serving/key-to-resource.ts';
-import type { EncryptionKeys } from './encryption.ts';
+import type { Encryption, EncryptionKeys } from './encryption.ts';
 
 type StoreDeps = Pick<ApiDeps, 'store' | 'layout'>;
 
@@ -52,18 +51,17 @@ export async function markEncryption(deps: StoreDeps, keys: KeySummary | undefin
 }
 
 /**
- * A configuration with `identity` alone declares that the keys are lost, so it is always accepted.
  * @param backend the store below the encryption layer.
  * @throws BootstrapError if a key has been removed, and an encrypted value is unreadable.
  */
 export async function refuseRemovedKey(
   deps: ApiDeps,
   backend: KeyValueStore,
-  encryption: EncryptionKeys,
+  encryption: Encryption,
 ): Promise<void> {
-  const keys = encryption.summarize();
   const previous = await readMarker(deps);
-  if (previous === undefined || hasOnlyIdentity(keys) || !lacksKeyOf(keys, previous)) return;
+  if (previous === undefined || encryption.declaresKeysLost()) return;
+  if (!lacksKeyOf(encryption.summarize(), previous)) return;
   await searchUnreadable(deps, backend, encryption, (key) => {
     throw createRefusal(key);
   });

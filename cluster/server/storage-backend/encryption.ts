@@ -1,6 +1,10 @@
 // Sets up encryption at rest from --encryption-provider-config. The code is loaded on demand.
-import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.ts';
-import type { KeySummary } from '../../../apiserver/encryption/key-summary.ts';
+import type { ManagedEncryption } from '../../../apiserver/encryption/managed-encryption.ts';
+import type {
+  EncryptedResource,
+  EncryptionKeyLookup,
+} from '../../../apiserver/encryption/value-transformer.ts';
+import { hasOnlyIdentity, type KeySummary } from '../../../apiserver/encryption/key-summary.ts';
 import type { Config } from '../../flags/config.ts';
 import type { Clock } from '../../../runtime/time/clock.ts';
 import type { KeyValueStore } from '../../../store/index.ts';
@@ -26,6 +30,10 @@ export interface EncryptionKeys {
 }
 
 export interface Encryption extends EncryptionKeys {
+  /** Returns the file's keys. The result is the same function until they change. */
+  readonly keys: () => EncryptionKeyLookup;
+  /** A file with `identity` alone lets a server start without keys that stored objects need. */
+  readonly declaresKeysLost: () => boolean;
   /** Returns the configuration in use, with its secrets. */
   readonly readText: () => string;
   /** From now on, `agreement` learns of reloaded keys before they are used, and can refuse writes. */
@@ -42,6 +50,7 @@ type ReloadCheck = (reloaded: EncryptionKeys) => Promise<void>;
 
 interface EncryptionDeps {
   readonly encryptionConfig?: string | undefined;
+  readonly managedEncryption?: Pick<ManagedEncryption, 'combine'> | undefined;
   readonly clock: Clock;
   readonly log: Log;
   readonly signal: AbortSignal;
@@ -53,7 +62,7 @@ interface EncryptionDeps {
  */
 export async function openEncryption(
   { encryption: { path, automaticReload } }: Pick<Config, 'encryption'>,
-  { clock, log, signal, encryptionConfig }: EncryptionDeps,
+  { clock, log, signal, encryptionConfig, managedEncryption }: EncryptionDeps,
 ): Promise<Encryption | undefined> {
   if (path === undefined) return undefined;
   const { readEncryptionConfig, summarizeEncryptionConfig, EncryptingStore } =
@@ -63,6 +72,7 @@ export async function openEncryption(
   let current = await parseConfig(text).catch((error: unknown) => {
     throw flagFileError(flag, path, error);
   });
+  const allKeys = ({ keys }: typeof current) => managedEncryption?.combine(keys) ?? keys;
   const listeners: (() => void)[] = [];
   const onChange = (reloaded: typeof current): void => {
     current = reloaded;
@@ -74,7 +84,7 @@ export async function openEncryption(
     const reloaded = await parseConfig(contents);
     await checkReload?.({
       wrap: (store, resourceOf) =>
-        new EncryptingStore(store, { keys: () => reloaded.keys, resourceOf }),
+        new EncryptingStore(store, { keys: () => allKeys(reloaded), resourceOf }),
       summarize: () => summarizeEncryptionConfig(contents),
     });
     await guard?.changeKeys(summarizeEncryptionConfig(contents)).catch((cause: unknown) => {
@@ -87,13 +97,15 @@ export async function openEncryption(
   const wrap: EncryptionWrapper = (store, resourceOf, onKeysReloaded) => {
     if (onKeysReloaded) listeners.push(onKeysReloaded);
     return new EncryptingStore(store, {
-      keys: () => current.keys,
+      keys: () => allKeys(current),
       resourceOf,
       checkWrite: (resource) => guard?.checkWrite(resource),
     });
   };
   return {
     wrap,
+    keys: () => current.keys,
+    declaresKeysLost: () => hasOnlyIdentity(summarizeEncryptionConfig(current.contents)),
     summarize: () => summarizeEncryptionConfig(current.contents),
     readText: () => current.contents,
     guardWith: (agreement) => {

@@ -4,9 +4,9 @@ import { resolve } from 'node:path';
 import type { Config } from '../../flags/config.ts';
 import { memberOptions } from '../../flags/member-options.ts';
 import { raftLeadership } from '../../../controllers/framework/leader-election.ts';
-import { FirstCa, loadMemberTls, peersUseClusterCa } from '../certs/member-tls.ts';
+import { FirstCa, MemberTls, peersUseClusterCa } from '../certs/member-tls.ts';
 import { openEtcdStore } from './external-etcd.ts';
-import type { OpenStore, OpenStoreDeps } from './types.ts';
+import type { OpenStore, OpenStoreDeps, PeerTlsControls } from './types.ts';
 import { NoLeaderTimeout } from './no-leader-timeout.ts';
 import { ReadRetryStore } from './read-retry-store.ts';
 import { findMemberOutage } from './suspend-watches.ts';
@@ -20,7 +20,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   failed.catch(() => undefined);
   const { storage } = host;
   const dataDir = config.inMemory || storage ? undefined : config.dataDir;
-  const { transport, firstCa } = await openPeerTransport(config, dataDir, deps);
+  const { transport, firstCa, peerTls } = await openPeerTransport(config, dataDir, deps);
   const opening = openMember({
     ...memberOptions(config.store, dataDir),
     clock,
@@ -62,6 +62,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
       noLeaderTimeout && (() => Promise.resolve(findMemberOutage(member, noLeaderTimeout))),
     node: member,
     snapshots: member,
+    peerTls,
     inMemory: config.inMemory ? member : undefined,
     leadership: raftLeadership(member, clock),
     isShared: transport && (async () => (await member.cluster.members(false)).length > 1),
@@ -71,17 +72,25 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   };
 }
 
+interface PeerTransport {
+  readonly transport: Transport | undefined;
+  readonly firstCa?: FirstCa;
+  readonly peerTls?: PeerTlsControls;
+}
+
 async function openPeerTransport(
   config: Config,
   dataDir: string | undefined,
   { host, clock, log, lifetime, certificateSources, join }: OpenStoreDeps,
-): Promise<{ readonly transport: Transport | undefined; readonly firstCa?: FirstCa }> {
+): Promise<PeerTransport> {
   const deps = { clock, log, signal: lifetime.signal, certificateSources };
   if (dataDir === undefined || !peersUseClusterCa(config))
     return { transport: await host.openTransport(config.store, dataDir, deps) };
   const firstCa = new FirstCa(dataDir);
+  const memberTls = new MemberTls(dataDir);
   const loadTls = async (): Promise<PeersTls> =>
-    loadMemberTls(dataDir, join?.heldCa() ?? (await firstCa.generate()));
+    memberTls.load(join?.heldCa() ?? (await firstCa.generate()));
   const transport = await host.openTransport(config.store, dataDir, { ...deps, loadTls });
-  return { transport, firstCa };
+  const peerTls = { reload: () => memberTls.reload(), reconnect: () => transport?.reconnect?.() };
+  return { transport, firstCa, peerTls };
 }

@@ -12,6 +12,8 @@ interface EncryptionKeys {
 
 const encryptionFlag = 'encryption-provider-config';
 const sansFlag = 'tls-san';
+/** This is each member's own, and is not compared. */
+export const keyReportSetting = 'key-report';
 const mustAgree: readonly string[] = flagClasses.mustAgree;
 
 export class MemberSharedSettings implements SharedSettings {
@@ -20,6 +22,7 @@ export class MemberSharedSettings implements SharedSettings {
   /** Undefined if the operator supplies the serving certificate. */
   readonly #sans: MemberSans | undefined;
   #layout: Config['storageLayout'] | undefined;
+  #readKeyReport: (() => object) | undefined;
 
   constructor(config: Config, encryption: EncryptionKeys | undefined) {
     this.#config = config;
@@ -36,6 +39,7 @@ export class MemberSharedSettings implements SharedSettings {
       ...(this.#layout && { 'storage-layout': this.#layout }),
       ...(this.#sans && { [sansFlag]: JSON.stringify(this.#sans) }),
       [encryptionFlag]: JSON.stringify(this.#encryption?.summarize() ?? []),
+      ...(this.#readKeyReport && { [keyReportSetting]: JSON.stringify(this.#readKeyReport()) }),
     };
   }
 
@@ -45,6 +49,7 @@ export class MemberSharedSettings implements SharedSettings {
     return Object.entries(this.read()).flatMap(([flag, ourValue]) => {
       const theirValue = theirs[flag];
       if (theirValue === undefined || theirValue === ourValue) return [];
+      if (flag === keyReportSetting) return [];
       if (flag === encryptionFlag) return compareEncryption(name, ourValue, theirValue);
       // Safe because `read` has written it.
       if (flag === sansFlag && this.#sans)
@@ -52,6 +57,10 @@ export class MemberSharedSettings implements SharedSettings {
       const text = `its --${flag} is ${theirValue}, and ${name}'s is ${ourValue}`;
       return [{ mustAgree: mustAgree.includes(flag), text }];
     });
+  }
+
+  reportKeysWith(readReport: () => object): void {
+    this.#readKeyReport = readReport;
   }
 
   /** Records the layout that the store has, before the server writes to it. */

@@ -1,5 +1,6 @@
 // Seals the server's keys into the embedded store's snapshots, and starts their schedule.
 import { join } from 'node:path';
+import { readMemberKeys } from '../../../apiserver/pki/member-keys.ts';
 import {
   caCommonName,
   isGeneratedCa,
@@ -42,6 +43,7 @@ async function collectKeys(
     ...keys,
     frontProxyCa: await readPair(pathOf('front-proxy-ca.crt'), pathOf('front-proxy-ca.key')),
     serviceAccountKey: await readFileIfExists(pathOf('service-account.key')),
+    memberKeys: await readMemberKeys(dataDir),
   };
 }
 

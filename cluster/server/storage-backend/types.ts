@@ -25,6 +25,12 @@ export interface Outage {
 /** Resolves to the current outage, if there is one. It never rejects. */
 export type FindOutage = () => Promise<Outage | undefined>;
 
+export interface PeerTlsControls {
+  /** Makes new connections use the CA files in pki/ as they are now. */
+  readonly reload: () => Promise<void>;
+  readonly reconnect: () => void;
+}
+
 export interface OpenStore {
   readonly store: KeyValueStore;
   /** True for an external etcd, where each read is a gRPC call. */
@@ -32,7 +38,12 @@ export interface OpenStore {
   /** Undefined if the store is an external etcd. */
   readonly node: MemberApi | undefined;
   /** Undefined if the store is an external etcd. */
-  readonly snapshots?: Pick<Member, 'snapshotSchedule' | 'sealSnapshots'>;
+  readonly snapshots?: Pick<
+    Member,
+    'snapshotSchedule' | 'sealSnapshots' | 'prepareSnapshots' | 'eraseCompacted'
+  >;
+  /** Set only if the peers' certificates are from the cluster's CA. */
+  readonly peerTls?: PeerTlsControls | undefined;
   /** Set only for an embedded member that can have peers. */
   readonly noLeaderTimeout?: Pick<NoLeaderTimeout, 'hasExpired'> | undefined;
   /** Undefined if no other server can write to the store, so that no change can be missed. */

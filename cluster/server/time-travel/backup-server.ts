@@ -3,6 +3,7 @@
 import { Authenticator } from '../../../apiserver/auth/authentication/authenticator.ts';
 import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.ts';
 import { serveCrds } from '../../../apiserver/crd/crd-serving.ts';
+import type { ManagedEncryption } from '../../../apiserver/encryption/managed-encryption.ts';
 import { alwaysLeading } from '../../../controllers/framework/leader-election.ts';
 import { parseFlags, type Config } from '../../flags/config.ts';
 import { servingSans } from '../../../apiserver/pki/serving-sans.ts';
@@ -33,6 +34,8 @@ export interface BackupServerOptions {
   /** The prefix of all keys, such as `/registry`. */
   readonly keyRoot: string;
   readonly encryptionConfigFile: string | undefined;
+  /** Has the keys that the backup's cluster manages. */
+  readonly managedEncryption?: ManagedEncryption;
   readonly log: Log;
   /** Also serves the console, on this port. 0 selects a free port. */
   readonly consolePort?: number | undefined;
@@ -59,7 +62,7 @@ const fixedFlags = [
 
 export async function startBackupServer(
   store: KeyValueStore,
-  { port, keyRoot, encryptionConfigFile, log, consolePort }: BackupServerOptions,
+  { port, keyRoot, encryptionConfigFile, managedEncryption, log, consolePort }: BackupServerOptions,
 ): Promise<BackupServer> {
   const config: Config = {
     ...parseFlags(fixedFlags),
@@ -73,7 +76,7 @@ export async function startBackupServer(
   const lifetime = new ShutdownStack();
   const { signal } = lifetime;
   try {
-    const context = await createContext(config, store, lifetime, log);
+    const context = await createContext(config, store, lifetime, { log, managedEncryption });
     const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
     const accountTokens = new ServiceAccountTokens(config.accountTokens, systemClock);
     const auth = await createAuthenticators(config, context);
@@ -123,7 +126,7 @@ async function createContext(
   config: Config,
   store: KeyValueStore,
   lifetime: ShutdownStack,
-  log: Log,
+  { log, managedEncryption }: Pick<ServerContext, 'log' | 'managedEncryption'>,
 ): Promise<ServerContext> {
   const clock = systemClock;
   const { signal } = lifetime;
@@ -147,7 +150,8 @@ async function createContext(
     lifetime,
     starting: signal,
     host: nodeHost,
-    encryption: await openEncryption(config, { clock, log, signal }),
+    encryption: await openEncryption(config, { clock, log, signal, managedEncryption }),
+    managedEncryption,
     credentials: await readCredentials(config),
     admissionSetup: await loadAdmissionSetup(config, { clock, log, signal }),
   };

@@ -1,14 +1,13 @@
 import {
-  formatRecoveryKey,
-  generateRecoveryKey,
-  parsePublicRecoveryKey,
-  parseRecoveryKeys,
-  sealKeys,
-  unsealKeys,
-} from '../../../apiserver/pki/recovery-key.ts';
+  formatSealingKey,
+  generateSealingKey,
+  parsePublicSealingKey,
+  parseSealingKeys,
+} from '../../../apiserver/pki/sealing-key.ts';
+import { sealKeys, unsealKeys } from '../../../apiserver/pki/recovery-key.ts';
 
-const [key, other] = [generateRecoveryKey(), generateRecoveryKey()];
-const line = formatRecoveryKey(key);
+const [key, other] = [generateSealingKey(), generateSealingKey()];
+const line = formatSealingKey('recovery', key);
 const utf16 = (text) => Buffer.from(text, 'utf16le');
 
 it.each([
@@ -21,33 +20,33 @@ it.each([
   ['a wrapped line', `${line.slice(0, 80)}\r\n  ${line.slice(80)}`],
   ['capital letters', line.toUpperCase()],
   ['a note', `# production\n"${line}"\nFrom now on, snapshots carry`],
-])('parseRecoveryKeys reads a file with %s', (_, content) => {
-  expect(parseRecoveryKeys(Buffer.from(content))).toEqual([key]);
+])('parseSealingKeys reads a file with %s', (_, content) => {
+  expect(parseSealingKeys('recovery', Buffer.from(content))).toEqual([key]);
 });
 
-it('parseRecoveryKeys reads every key of a file', () => {
-  const file = Buffer.from(`${line}\n${formatRecoveryKey(other)}\n`);
-  expect(parseRecoveryKeys(file)).toEqual([key, other]);
+it('parseSealingKeys reads every key of a file', () => {
+  const file = Buffer.from(`${line}\n${formatSealingKey('recovery', other)}\n`);
+  expect(parseSealingKeys('recovery', file)).toEqual([key, other]);
 });
 
-it('parseRecoveryKeys rejects a line with any one character changed or missing', () => {
+it('parseSealingKeys rejects a line with any one character changed or missing', () => {
   const damaged = Array.from(line, (character, at) => [
     line.slice(0, at) + (character === '0' ? '1' : '0') + line.slice(at + 1),
     line.slice(0, at) + line.slice(at + 1),
   ]).flat();
-  damaged.push(formatRecoveryKey({ ...key, privateKey: 'f'.repeat(64) }));
-  expect(damaged.flatMap((text) => parseRecoveryKeys(Buffer.from(text)))).toEqual([]);
+  damaged.push(formatSealingKey('recovery', { ...key, privateKey: 'f'.repeat(64) }));
+  expect(damaged.flatMap((text) => parseSealingKeys('recovery', Buffer.from(text)))).toEqual([]);
 });
 
-it('parsePublicRecoveryKey accepts only a point of the curve', () => {
-  expect(parsePublicRecoveryKey(key.publicKey)).toEqual({ id: key.id, publicKey: key.publicKey });
+it('parsePublicSealingKey accepts only a point of the curve', () => {
+  expect(parsePublicSealingKey(key.publicKey)).toEqual({ id: key.id, publicKey: key.publicKey });
   for (const text of ['', key.privateKey, `04${'1'.repeat(128)}`])
-    expect(parsePublicRecoveryKey(text)).toBeUndefined();
+    expect(parsePublicSealingKey(text)).toBeUndefined();
 });
 
 it('sealed keys open only with their recovery key, and only unchanged', async () => {
   const keys = { encryptionConfig: 'secret' };
-  const sealed = await sealKeys(keys, parsePublicRecoveryKey(key.publicKey));
+  const sealed = await sealKeys(keys, parsePublicSealingKey(key.publicKey));
   expect(await unsealKeys(sealed, key)).toEqual(keys);
   await expect(unsealKeys(sealed, other)).rejects.toThrow('decryption operation failed');
   const parts = sealed.ciphertext.split('.');

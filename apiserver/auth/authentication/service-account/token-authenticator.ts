@@ -49,9 +49,9 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
   readonly #clock: Clock;
   /**
    * Caches signature verification only. Audiences, times and bound objects are checked on every
-   * request.
+   * request. An entry holds only for its set of keys, because a key can be withdrawn.
    */
-  readonly #verifiedClaims: TtlCache<ServiceAccountClaims>;
+  readonly #verifiedClaims: TtlCache<{ claims: ServiceAccountClaims; keys: ServiceAccountKeySet }>;
   #keys: (() => ServiceAccountKeySet) | undefined;
   #find: FindObject = () => undefined;
   #legacyTokens: LegacyTokenValidator | undefined;
@@ -92,16 +92,18 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
     token: string,
     audiences: readonly string[] = this.rules.audiences,
   ): Promise<TokenAuthResult | undefined> {
-    let claims = this.#verifiedClaims.get(token);
+    const cached = this.#verifiedClaims.get(token);
+    let claims = cached && cached.keys === this.keys ? cached.claims : undefined;
     if (claims === undefined) {
       // Unauthenticated clients can send many long tokens at once.
       await yieldIfOverBudget(token.length);
       if (this.#keys === undefined || !this.#hasOwnIssuer(token)) return undefined;
-      const verified = await verify(token, this.keys.all);
+      const { keys } = this;
+      const verified = await verify(token, keys.all);
       if (verified.type === 'refused') return verified;
       claims = readClaims(verified.payload) ?? readLegacyClaims(verified.payload);
       if (claims === undefined || !this.#isIssuer(claims.issuer)) return undefined;
-      this.#verifiedClaims.add(token, claims, cacheTtlMs);
+      this.#verifiedClaims.add(token, { claims, keys }, cacheTtlMs);
     }
     // `legacyTokens` is set only for a legacy token. Such a token names no audience, and is valid
     // for those of the API server.

@@ -7,7 +7,8 @@ import {
   createServerCertificate,
 } from '../../../../apiserver/pki/certificates.ts';
 import { caCommonName, validity } from '../../../../apiserver/pki/pki.ts';
-import { generateRecoveryKey, unsealKeys } from '../../../../apiserver/pki/recovery-key.ts';
+import { unsealKeys } from '../../../../apiserver/pki/recovery-key.ts';
+import { generateSealingKey } from '../../../../apiserver/pki/sealing-key.ts';
 import { openBbolt } from '../../../../store/backup/bbolt-reader.ts';
 import { openBytes } from '../../../../store/backup/byte-source.ts';
 import { readSealedKeys } from '../../../../store/backup/sealed-keys.ts';
@@ -22,7 +23,7 @@ import { until } from '../../../support/until.ts';
 import { useFiles } from '../../../support/use-files.ts';
 
 const path = '/store/v1/ca';
-const recoveryKey = generateRecoveryKey();
+const recoveryKey = generateSealingKey();
 const recoveryKeyPath = `/store/v1/recovery-key?publicKey=${recoveryKey.publicKey}`;
 const masters = ['system:masters'];
 const period = validity(systemTimeMs(), 100);

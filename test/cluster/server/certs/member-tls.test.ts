@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { issueMemberCertificate } from '../../../../apiserver/pki/member-certificate.ts';
-import { FirstCa, loadMemberTls } from '../../../../cluster/server/certs/member-tls.ts';
+import { FirstCa, MemberTls } from '../../../../cluster/server/certs/member-tls.ts';
 import { systemClock } from '../../../../runtime/time/clock.ts';
 import { idleHandlers } from '../../../../store/consensus/idle-handlers.ts';
 import { openPeers } from '../../../../store/index.ts';
@@ -14,7 +14,7 @@ import { useFiles } from '../../../support/use-files.ts';
 
 const ca = createClusterCa();
 const nonMembers = issueNonMembers(ca);
-const member = await loadMemberTls('unused', ca);
+const member = await new MemberTls('unused').load(ca);
 const reply = { type: 'members', clusterId: 1n, members: [] };
 const asPem = ({ certificate, key }) => ({ cert: Buffer.from(certificate), key: Buffer.from(key) });
 
@@ -67,7 +67,7 @@ it.each(['kubeletServing', 'usagesOnly'])(
 
 it('only a member of another CA that counts on this URL is reported, as unverified', async () => {
   const callers = [];
-  const other = await loadMemberTls('unused', createClusterCa());
+  const other = await new MemberTls('unused').load(createClusterCa());
   const { url } = await listen(other, { foreignCaller: (caller) => callers.push(caller) });
   // A member that joins only probes the URL, and a health check has no certificate.
   expect(await ask(url, member.tls)).toContain('has probably lost its data');
@@ -105,8 +105,8 @@ it('a member on https alone dials an http URL with TLS', async () => {
 
 it('a member that is joining writes no key, and any other uses the CA of its directory', async () => {
   useFiles({});
-  await loadMemberTls('.', ca);
+  await new MemberTls('.').load(ca);
   expect(fs.existsSync('pki')).toBe(false);
-  const { tls } = await loadMemberTls('.', undefined);
+  const { tls } = await new MemberTls('.').load(undefined);
   expect(String(tls.ca)).toBe(fs.readFileSync('pki/ca.crt', 'utf8'));
 });

@@ -1,4 +1,4 @@
-import { maySetRecoveryKey, openMember, recoveryKeyRecordKey } from '../../store/index.ts';
+import { mayChangeKeyRecords, openMember, recoveryKeyRecordKey } from '../../store/index.ts';
 import { onTestFinished } from '../support/cleanup.ts';
 
 const put = (key) => ({ type: 'put', key, value: Buffer.from('value') });
@@ -23,7 +23,7 @@ it('a client of the store cannot delete a recovery key, alone or in a range', as
     txn([{ type: 'delete', key: Buffer.from(key), end: end && Buffer.from(end) }]);
   const attempts = [remove(recoveryKeyRecordKey), remove('/', '0'), remove('\0', '\0')];
   for (const attempt of attempts) expect((await store.txn(attempt)).succeeded).toBe(true);
-  await store.txn({ ...txn([recordPut]), [maySetRecoveryKey]: true });
+  await store.txn({ ...txn([recordPut]), [mayChangeKeyRecords]: true });
   for (const attempt of attempts)
     await expect(store.txn(attempt)).rejects.toThrow('only frontdesk snapshot key may change');
   expect((await store.txn(remove('/registry/', '/registry0'))).succeeded).toBe(true);

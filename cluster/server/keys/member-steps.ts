@@ -1,0 +1,97 @@
+// Each member's part of the steps of a `frontdesk keys` command. Any of them may be repeated.
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
+import {
+  frontProxyCaName,
+  isGeneratedCa,
+  readFileIfExists,
+  readPair,
+  savePair,
+  writePrivate,
+} from '../../../apiserver/pki/pki.ts';
+import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
+import { syncPath } from '../../../runtime/files/sync-path.ts';
+import { barrierTxn } from '../../../store/index.ts';
+import { peerCasPath } from '../certs/member-tls.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { KeyUsers } from './key-users.ts';
+import type { KeyTask, SharedKeys } from './keyring.ts';
+
+export interface MemberStepDeps extends Pick<ServerContext, 'store' | 'snapshots' | 'peerTls'> {
+  readonly dataDir: string;
+  readonly keyUsers: KeyUsers;
+  readonly onKeptFiles: (paths: readonly string[]) => void;
+}
+
+export async function performStep(
+  task: KeyTask,
+  { ca }: SharedKeys,
+  deps: MemberStepDeps,
+  caches: Pick<WatchCacheManager, 'dispatched'>,
+): Promise<void> {
+  const { store, snapshots, peerTls, keyUsers } = deps;
+  switch (task.step) {
+    case 'trust':
+      if (ca) await trustBothCas(ca, deps);
+      return;
+    case 'use':
+      if (ca) await switchKeyFiles(ca, deps);
+      await keyUsers.reloadKeys();
+      await keyUsers.endSessions();
+      return;
+    case 'revoke': {
+      await trustOnlyOwnCa(deps);
+      peerTls?.reconnect();
+      await keyUsers.endSessions();
+      // A restore of the newest snapshot must not bring the earlier keys back.
+      const { revision } = await store.status();
+      snapshots?.snapshotSchedule?.requireRevision(revision);
+      return;
+    }
+    case 'rewrite':
+      // The writes that this member has encrypted with the previous key precede this one.
+      await store.txn(barrierTxn);
+      return;
+    case 'compact':
+      // A compaction beyond the watch cache would end all watches.
+      await caches.dispatched(task.revision ?? 0);
+      return;
+    case 'erase':
+      deps.onKeptFiles((await snapshots?.eraseCompacted()) ?? []);
+      return;
+    case 'prepare':
+    case 'distribute':
+    // The key manager has created the member's key, or loaded the new encryption key.
+  }
+}
+
+/** The peers switch at different times, and must keep their connections meanwhile. */
+async function trustBothCas(next: KeyPair, { dataDir, peerTls }: MemberStepDeps): Promise<void> {
+  const current = (await readFileIfExists(join(dataDir, 'pki', 'ca.crt'))) ?? '';
+  const bundle = `${current.trimEnd()}\n${next.certificate}`;
+  await writePrivate(peerCasPath(dataDir), bundle, { flush: true });
+  await peerTls?.reload();
+}
+
+export async function trustOnlyOwnCa({ dataDir, peerTls }: MemberStepDeps): Promise<void> {
+  await rm(peerCasPath(dataDir), { force: true });
+  syncPath(join(dataDir, 'pki'));
+  await peerTls?.reload();
+}
+
+/** The CA comes last, because it shows that the other files are new. */
+export async function switchKeyFiles(
+  ca: KeyPair,
+  { dataDir, peerTls }: MemberStepDeps,
+): Promise<void> {
+  const pathOf = (name: string): string => join(dataDir, 'pki', name);
+  if ((await readFileIfExists(pathOf('ca.key'))) !== ca.key) {
+    const { generatePrivateKey } = await import('../../../apiserver/pki/certificates.ts');
+    await writePrivate(pathOf('service-account.key'), generatePrivateKey(), { flush: true });
+    const proxyCa = await readPair(pathOf('front-proxy-ca.crt'), pathOf('front-proxy-ca.key'));
+    if (proxyCa && isGeneratedCa(proxyCa, frontProxyCaName)) await rm(pathOf('front-proxy-ca.key'));
+  }
+  await savePair(pathOf('ca.crt'), pathOf('ca.key'), ca);
+  await peerTls?.reload();
+}
