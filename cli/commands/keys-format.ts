@@ -55,7 +55,7 @@ function describeEncryption({ keys, unencryptedSecrets }: KeyStatus): string {
 export function describeKeptFiles({ keptFiles }: KeyProgress): readonly string[] {
   if (keptFiles.length === 0) return [];
   return [
-    'These files may still hold earlier copies of Secrets. frontdesk never deletes them, so do that yourself:',
+    'These files may hold earlier copies of Secrets. Delete them when you no longer need them:',
     ...keptFiles.map(({ member, path }) => `  ${member}: ${path}`),
   ];
 }

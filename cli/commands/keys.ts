@@ -75,8 +75,8 @@ async function replace(argv: readonly string[]): Promise<void> {
   if (flags.yes !== true) await confirm();
   const result = await runToEnd(client, 'replace', memberIds);
   print(
-    "The earlier certificates and tokens are invalid. The new kubeconfig is in each member's data directory.",
-    'Review the role bindings, the members and the recovery key, which an attacker could have changed.',
+    'The earlier certificates and tokens are invalid. Each member has written a new kubeconfig.',
+    'For what an attacker can have left behind, see "Replace a compromised key" in docs/reference/security.md',
     ...describeKeptFiles(result),
   );
 }

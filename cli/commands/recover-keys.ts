@@ -2,12 +2,15 @@
 // snapshot, which are missing, and whether that is a reason to refuse. It never overwrites a key.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
+import { parseSigningKey } from '../../apiserver/auth/authentication/service-account/keys.ts';
 import { listEncryptionKeys } from '../../apiserver/encryption/encryption-config.ts';
 import { isManagedKey } from '../../apiserver/encryption/managed-encryption.ts';
 import { addMemberKeys, memberKeyPath } from '../../apiserver/pki/member-keys.ts';
 import { readFileIfExists, savePair, writePrivate } from '../../apiserver/pki/pki.ts';
 import { unsealKeys, type ServerKeys } from '../../apiserver/pki/recovery-key.ts';
 import { parseSealingKeys, type SealingKey } from '../../apiserver/pki/sealing-key.ts';
+import { recordRestoredKey } from '../../cluster/server/certs/published-keys.ts';
+import { caCertificates } from '../../cluster/server/certs/shared-ca-bundle.ts';
 import { ignoreInGit, writtenNames } from '../../runtime/files/git-ignore.ts';
 import { writeOutput } from '../../runtime/files/write-output.ts';
 import { errorMessage } from '../../runtime/text/error-message.ts';
@@ -171,27 +174,33 @@ async function writeConfig({ path, text }: Record<'path' | 'text', string>): Pro
   return [path];
 }
 
-/** Writes the keys that the directory lacks, and resolves to the new paths. */
+/** Writes the keys that the directory lacks, and resolves to the paths that it has written. */
 async function writePki(keys: ServerKeys, dataDir: string): Promise<readonly string[]> {
   const pki = join(dataDir, 'pki');
   const created = existsSync(pki) ? [] : [pki];
   ensureDirectory(pki);
-  for (const [name, pair] of Object.entries({ ca: keys.ca, 'front-proxy-ca': keys.frontProxyCa })) {
+  const cas = [
+    { name: 'ca', keyType: 'authorities', pair: keys.ca },
+    { name: 'front-proxy-ca', keyType: 'front-proxy-cas', pair: keys.frontProxyCa },
+  ] as const;
+  for (const { name, keyType, pair } of cas) {
     const certificatePath = join(pki, `${name}.crt`);
     const keyPath = join(pki, `${name}.key`);
     if (pair === undefined || existsSync(keyPath)) continue;
     await savePair(certificatePath, keyPath, pair);
-    created.push(certificatePath, keyPath);
+    const id = caCertificates.nameOf(pair.certificate);
+    created.push(certificatePath, keyPath, ...(await recordRestoredKey(dataDir, keyType, id)));
   }
   const signingKeyPath = join(pki, 'service-account.key');
   if (keys.serviceAccountKey !== undefined && !existsSync(signingKeyPath)) {
     await writePrivate(signingKeyPath, keys.serviceAccountKey, { flush: true });
-    created.push(signingKeyPath);
+    const { id } = parseSigningKey(keys.serviceAccountKey);
+    created.push(signingKeyPath, ...(await recordRestoredKey(dataDir, 'service-account-keys', id)));
   }
   const { memberKeys = [] } = keys;
   if (memberKeys.length > 0) {
-    if (!existsSync(memberKeyPath(dataDir))) created.push(memberKeyPath(dataDir));
     await addMemberKeys(dataDir, memberKeys);
+    created.push(memberKeyPath(dataDir));
   }
   ignoreInGit(dataDir, writtenNames.pki);
   return created;

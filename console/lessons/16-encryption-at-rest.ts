@@ -102,7 +102,7 @@ export const encryptionAtRest: Lesson = {
     },
   ],
   recap:
-    'Encryption protects only later writes. Rewrite every Secret, compact and defragment, and change the passwords that old backups contain.',
+    'Encryption protects only later writes. Rewrite every Secret, compact and defragment, and change the passwords that old backups contain. On your own server, `frontdesk keys encrypt` does all but the last.',
   realCluster:
     'Restart kube-apiserver with `--encryption-provider-config`, listing `identity` (no encryption) last to read old Secrets. `etcdctl get` shows Protobuf, where an unencrypted PIN is plain `314159`.',
   cleanup:

@@ -74,6 +74,14 @@ groups:
           summary: '{{ $labels.instance }} has no key for {{ $value }} objects, so lists of their kinds fail.'
           runbook_url: docs/guides/troubleshoot.md#an-encryption-key-is-lost
 
+      - alert: FrontdeskKeysCommandStuck
+        expr: frontdesk_keys_command_running == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A keys command has not finished on {{ $labels.instance }}. frontdesk keys status shows why.'
+          runbook_url: docs/reference/security.md#encrypt-data-at-rest
+
       - alert: FrontdeskStoreFull
         expr: frontdesk_store_alarm{alarm="NOSPACE"} == 1 or ignoring (alarm) frontdesk_heap_full == 1
         labels: { severity: critical }

@@ -106,6 +106,15 @@ export class SnapshotSpace {
   }
 }
 
+/** @throws Error if a second database of this size would leave too little for the store's writes. */
+export function requireFreeSpace(dataDir: string, sizeBytes: number): void {
+  const disk = statfsSync(dataDir);
+  if (isShort(disk, sizeBytes))
+    throw new Error(
+      `${dataDir} has ${formatBytes(freeBytesOf(disk))} free, but a copy of the database needs ${formatBytes(sizeBytes + reservedBytesOf(disk))}; free some space`,
+    );
+}
+
 const freeBytesOf = ({ bavail, bsize }: StatsFs): number => bavail * bsize;
 
 const reservedBytesOf = ({ blocks, bsize }: StatsFs): number =>

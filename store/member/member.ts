@@ -7,6 +7,7 @@ import { listsMember } from '../backup/lists-member.ts';
 import { scheduleMetrics } from '../backup/schedule-metrics.ts';
 import { SnapshotScheduler } from '../backup/schedule.ts';
 import type { SealKeys } from '../backup/sealed-keys.ts';
+import { requireFreeSpace } from '../backup/snapshot-space.ts';
 import { sleep } from '../../runtime/time/clock.ts';
 import type { ClusterOperations, PeerSettings } from '../cluster-operations.ts';
 import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.ts';
@@ -70,6 +71,7 @@ export class Member implements MemberApi {
   readonly #monitor: ClusterMonitor | undefined;
   readonly #release: () => void;
   #snapshots: SnapshotScheduler | undefined;
+  #erasedRevision = -1;
   #promotesItself = false;
   #closed: Promise<void> | undefined;
 
@@ -283,15 +285,20 @@ export class Member implements MemberApi {
   /**
    * Removes the compacted revisions from this member's database, WAL and scheduled snapshots, where
    * their bytes would otherwise stay. It resolves to the other files that may hold them.
+   * @param revision The store's revision at the compaction.
    */
-  async eraseCompacted(): Promise<readonly string[]> {
+  async eraseCompacted(revision: number): Promise<readonly string[]> {
     const { replica, machine, options } = this.#deps;
-    const { compactRevision } = machine;
-    await this.#maintenance.flush();
-    await this.#maintenance.defragment(undefined, true);
-    await replica.discardLog();
+    // A repeat after a failed snapshot must not rewrite the database again.
+    if (this.#erasedRevision < revision) {
+      await this.#maintenance.flush();
+      if (options.dataDir !== undefined) requireFreeSpace(options.dataDir, machine.bytesInUse());
+      await this.#maintenance.defragment(undefined, true);
+      await replica.discardLog();
+      this.#erasedRevision = revision;
+    }
     await this.#snapshots?.replaceAll();
-    return listKeptFiles(options, compactRevision);
+    return listKeptFiles(options, revision + 1);
   }
 
   /** Publishes client URLs that are known only after listening, instead of `options.clientUrls`. */

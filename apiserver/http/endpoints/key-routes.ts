@@ -26,9 +26,7 @@ export const keyRoutes: StoreRouteTable = [
 
 function keysOf({ keys }: StoreRouteDeps): KeyOperations {
   if (keys) return keys;
-  throw badRequest(
-    'this server manages no keys, because its store is in memory or it has started without its lost keys',
-  );
+  throw badRequest('this server manages no keys, because its store is in memory');
 }
 
 async function sendStatus(context: RequestContext, keys: KeyOperations): Promise<Reply> {

@@ -51,9 +51,10 @@ export interface KeyStatus extends KeyProgress {
 }
 
 export interface KeyOperations {
+  readonly isRunning: boolean;
   status(): Promise<KeyStatus>;
   /**
-   * Does nothing if the same command is already running.
+   * Does nothing if the command's work is already under way.
    * @throws ApiError 409 with the reason for a refusal.
    */
   start(request: KeyRequest): Promise<void>;

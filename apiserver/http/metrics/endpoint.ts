@@ -39,6 +39,7 @@ export interface MetricsDeps {
   readonly auditLog: Pick<AuditLog, 'dropped' | 'rejected'> | undefined;
   readonly undecryptableObjects: () => number;
   readonly hasKeyConflict: () => boolean;
+  readonly isKeysCommandRunning: () => boolean;
   readonly authMetrics: () => readonly MetricSource[];
   /** The response of /version. */
   readonly version: Readonly<Record<string, string>>;
@@ -303,6 +304,12 @@ const encryptionFamilies = (deps: MetricsDeps): MetricFamily[] => [
     'frontdesk_encryption_key_conflict',
     "Whether the encryption keys conflict with another server's (1) or not (0).",
     Number(deps.hasKeyConflict()),
+  ),
+  metric(
+    'gauge',
+    'frontdesk_keys_command_running',
+    'Whether `keys encrypt` or `keys replace` is running in the cluster (1) or not (0).',
+    Number(deps.isKeysCommandRunning()),
   ),
 ];
 

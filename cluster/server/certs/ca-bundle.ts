@@ -90,7 +90,7 @@ export async function openCaBundle(
     };
     caCertificates = await publishAndWatch(options);
     const ownKey = toOwnKey(options, () => pki.reopen());
-    // The old CA must not be revoked unless the owner has a kubeconfig from the new one.
+    // The step is repeated until the new kubeconfig is written.
     keyUsers?.keys.push({ ...ownKey, reload: () => ownKey.reload().then(updateConsumers) });
   }
   return {

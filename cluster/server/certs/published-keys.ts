@@ -102,23 +102,43 @@ export async function recordRotation(record: PublishedKeyRecord): Promise<void> 
   await writeRecord(record, [...earlier, record.key]);
 }
 
+/** Stands for the --etcd-prefix, which a recovery does not know. */
+const anyRoot = '*';
+
+/**
+ * Lets the first start after a recovery notice that the operator has replaced a restored key. Resolves
+ * to the paths that it has written.
+ */
+export async function recordRestoredKey(
+  dataDir: string,
+  keyType: keyof typeof publishedKeyTypes,
+  name: string,
+): Promise<readonly string[]> {
+  const record = { dataDir, keyType, root: anyRoot };
+  if ((await readRecord(record)).length > 0) return [];
+  await writeRecord(record, [`${anyRoot}/.${keyType}/${name}`]);
+  return [recordDirectory(record), join(recordDirectory(record), keyType)];
+}
+
+type RecordFile = Pick<PublishedKeyRecord, 'dataDir' | 'keyType' | 'root'>;
+
 /** The records are outside pki/, because operators delete that directory to get new keys. */
-const recordDirectory = ({ dataDir }: PublishedKeyRecord): string => join(dataDir, 'published');
+const recordDirectory = ({ dataDir }: RecordFile): string => join(dataDir, 'published');
 
 /**
  * A file has one storage key per line. In the file of published keys, the last one under each prefix
  * is current.
  */
-async function readRecord(
-  record: PublishedKeyRecord,
-  file = record.keyType,
-): Promise<readonly string[]> {
+async function readRecord(record: RecordFile, file = record.keyType): Promise<readonly string[]> {
   const text = (await readFileIfExists(join(recordDirectory(record), file))) ?? '';
-  return text.split('\n').filter((line) => line !== '');
+  return text
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => (line.startsWith(anyRoot) ? record.root + line.slice(anyRoot.length) : line));
 }
 
 async function writeRecord(
-  record: PublishedKeyRecord,
+  record: RecordFile,
   keys: readonly string[],
   file = record.keyType,
 ): Promise<void> {

@@ -8,6 +8,8 @@ import type { KeyTask, Keyring, Recipient, Step } from './keyring.ts';
 export interface KeyReport {
   /** The public half of its member key, if it has one. */
   readonly publicKey?: string | undefined;
+  /** True if it cannot open any copy in the keyring. */
+  readonly lacksCopy?: boolean;
   /** The last step that it has finished, from `stepIdOf`. */
   readonly finishedStep?: string | undefined;
   /** How far its work is, or why that has failed. */
@@ -34,8 +36,8 @@ export type CommandDecision =
   | { readonly type: 'refuse'; readonly reason: string };
 
 export type StepDecision =
-  /** `adopt` confirms the present members, and `finish` ends the task. */
-  | { readonly type: 'idle' | 'adopt' | 'finish' }
+  /** `adopt` confirms the present members, `repeat` starts the task anew, and `finish` ends it. */
+  | { readonly type: 'idle' | 'adopt' | 'repeat' | 'finish' }
   | { readonly type: 'advance'; readonly step: Step }
   | { readonly type: 'wait'; readonly reason: string };
 
@@ -72,9 +74,11 @@ export function decideCommand(
   members: readonly ReportingMember[],
   hasRecoveryKey: boolean,
 ): CommandDecision {
-  const running = keyring?.task?.command;
-  if (running === command) return { type: 'follow' };
-  if (running) return refuse(`keys ${running} has not finished. Repeat it to see its progress`);
+  const task = keyring?.task;
+  // A leak cannot wait for the Secrets, so `replace` takes the place of a task that works on them.
+  if (command === 'replace' ? isReplacingCa(task) : task?.erases) return { type: 'follow' };
+  if (task && command === 'encrypt')
+    return refuse('keys replace has not finished. See its progress with frontdesk keys status');
   for (const { name, report } of members) {
     if (typeof report !== 'string') continue;
     const remedy = report === 'too-old' ? 'Upgrade it' : 'Start it';
@@ -82,6 +86,11 @@ export function decideCommand(
       `${name} ${missingReportTexts[report]}. ${remedy}, or remove it with frontdesk member remove`,
     );
   }
+  const withoutCopy = members.find((member) => reportOf(member)?.lacksCopy);
+  if (withoutCopy)
+    return refuse(
+      `${withoutCopy.name} lacks the cluster's keys. See "An encryption key is lost" in docs/guides/troubleshoot.md`,
+    );
   return command === 'encrypt'
     ? decideEncrypt(members, hasRecoveryKey)
     : decideReplace(members, memberIds);
@@ -122,7 +131,7 @@ export function decideStep(
   const task = keyring?.task;
   if (task === undefined) return { type: 'idle' };
   const unconfirmed = members.filter(({ id }) => !mayGetKeys(task, id));
-  // A recovery gives the only member a new ID, and no other member can have confirmed it.
+  // A recovery changes the only member's ID, so `confirmedIds` lacks it.
   if (members.length === 1 && unconfirmed.length === 1) return { type: 'adopt' };
   if (unconfirmed.length > 0) {
     const reason = `${namesOf(unconfirmed)} joined after the confirmation. Run frontdesk member remove`;
@@ -131,14 +140,25 @@ export function decideStep(
   const late = members.filter((member) => reportOf(member)?.finishedStep !== stepIdOf(task));
   if (late.length > 0) return { type: 'wait', reason: late.map(describeLateMember).join('; ') };
 
+  return decideNextStep(task, keyring?.writeKey !== undefined, members);
+}
+
+function decideNextStep(
+  { command, step, erases, confirmedIds }: KeyTask,
+  hasManagedKey: boolean,
+  members: readonly ReportingMember[],
+): StepDecision {
+  // A member that was removed meanwhile may have got the new CA's key.
+  if (step === 'revoke' && members.length < confirmedIds.length) return { type: 'repeat' };
+  if (step === 'prepare' && command === 'replace') return { type: 'advance', step: 'trust' };
+  if (step === 'trust' || step === 'use') return { type: 'advance', step: nextSteps[step] };
+
+  // After a leak, the operator may need the history and the earlier snapshots, so they stay.
+  if (step === 'erase' || (step === 'rewrite' && !erases)) return { type: 'finish' };
   const withFile = members.find(encryptsWithFile);
-  const rotatesKey = keyring?.writeKey !== undefined && withFile === undefined;
-  if (task.step === 'erase' || (task.step === 'revoke' && !rotatesKey)) return { type: 'finish' };
-  if (task.step === 'prepare' && task.command === 'replace')
-    return { type: 'advance', step: 'trust' };
-  if (withFile && !isReplacingCa(task))
-    return { type: 'wait', reason: describeFileInUse(withFile) };
-  return { type: 'advance', step: nextSteps[task.step] };
+  if (step === 'revoke' && !erases && (!hasManagedKey || withFile)) return { type: 'finish' };
+  if (withFile) return { type: 'wait', reason: describeFileInUse(withFile) };
+  return { type: 'advance', step: nextSteps[step] };
 }
 
 const nextSteps = {

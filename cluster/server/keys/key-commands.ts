@@ -1,5 +1,4 @@
 // Starts the `frontdesk keys` commands, and reports the keys and a command's progress.
-import { randomUUID } from 'node:crypto';
 import { posix } from 'node:path';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
 import type {
@@ -22,12 +21,18 @@ import {
   type ReportingMember,
 } from './decide-keys.ts';
 import type { KeyManager, KeyManagerDeps } from './key-manager.ts';
-import { readKeyring, stepDescriptions, writeKeyring, type Keyring } from './keyring.ts';
+import {
+  createTask,
+  readKeyring,
+  stepDescriptions,
+  writeKeyring,
+  type Keyring,
+} from './keyring.ts';
 import { countSecretsByKey } from './stored-secrets.ts';
 
 interface KeyCommandsDeps extends Pick<KeyManagerDeps, 'store' | 'node'> {
   readonly keyRoot: string;
-  readonly manager: Pick<KeyManager, 'readMembers' | 'sharedKeys'>;
+  readonly manager: Pick<KeyManager, 'readMembers' | 'opened'>;
 }
 
 const idLength = 16;
@@ -39,9 +44,13 @@ export class KeyCommands implements KeyOperations {
     this.#deps = deps;
   }
 
+  get isRunning(): boolean {
+    return this.#deps.manager.opened?.keyring?.task !== undefined;
+  }
+
   async start(request: KeyRequest): Promise<void> {
     const { store, manager, keyRoot } = this.#deps;
-    const { command, memberIds: confirmedIds, isDryRun } = request;
+    const { command, isDryRun } = request;
     for (;;) {
       const record = await readKeyring(store, 'linearizable');
       const hasRecoveryKey = (await readRecoveryKey(store)).key !== undefined;
@@ -49,7 +58,8 @@ export class KeyCommands implements KeyOperations {
       const decision = decideCommand(request, record.keyring, members, hasRecoveryKey);
       if (decision.type === 'refuse') throw new ApiError(409, 'Conflict', decision.reason);
       if (decision.type === 'follow' || isDryRun) return;
-      const task = { id: randomUUID(), command, step: 'prepare', confirmedIds } as const;
+      const memberIds = members.map(({ id }) => id);
+      const task = createTask(command, memberIds, record.keyring?.task);
       if (await writeKeyring(store, record, { copies: [], ...record.keyring, keyRoot, task }))
         return;
     }
@@ -125,7 +135,7 @@ export class KeyCommands implements KeyOperations {
   ): readonly KeyInfo[] {
     const holders = members.filter(({ id }) => keyring?.copies.some((it) => it.memberId === id));
     const managed = new Map(
-      this.#deps.manager.sharedKeys?.encryptionKeys.map((key) => [`aesgcm:${key.name}`, key]),
+      this.#deps.manager.opened?.shared?.encryptionKeys.map((key) => [`aesgcm:${key.name}`, key]),
     );
     const names = new Set([...managed.keys(), ...secrets.keys().filter((it) => it !== undefined)]);
     return [...names].map((name) => ({

@@ -26,6 +26,7 @@ import {
   type ReportingMember,
 } from './decide-keys.ts';
 import {
+  createTask,
   openCopy,
   readKeyring,
   sealCopies,
@@ -45,7 +46,7 @@ export interface KeyManagerDeps {
   readonly clock: Clock;
   readonly log: Log;
   /** Returns the part of the report that describes this server. */
-  readonly describe: () => Omit<KeyReport, 'publicKey' | 'finishedStep' | 'activity'>;
+  readonly describe: () => Omit<KeyReport, 'publicKey' | 'lacksCopy' | 'finishedStep' | 'activity'>;
 }
 
 /** The work that needs a running server. */
@@ -61,7 +62,9 @@ export interface OpenedKeyring extends KeyringRecord {
 /** The members' reports and the member list cannot be watched. */
 const busyPollMs = 100;
 const idlePollMs = 1000;
-const retryMs = 1000;
+const minRetryMs = 1000;
+/** Each attempt at a step can rewrite the whole database or save a snapshot. */
+const maxRetryMs = 30_000;
 
 export class KeyManager {
   readonly #deps: KeyManagerDeps;
@@ -78,14 +81,15 @@ export class KeyManager {
     return {
       ...this.#deps.describe(),
       publicKey: this.#memberKeys.at(-1)?.publicKey,
+      lacksCopy: this.#opened !== undefined && this.#opened.shared === undefined,
       finishedStep: this.#finishedStep,
       activity: this.#activity,
     };
   }
 
-  /** Undefined if this member has no copy. */
-  get sharedKeys(): SharedKeys | undefined {
-    return this.#opened?.shared;
+  /** The result of the last `load`. */
+  get opened(): OpenedKeyring | undefined {
+    return this.#opened;
   }
 
   /** Reads this member's copy of the keyring, and puts its encryption keys to use. */
@@ -101,27 +105,21 @@ export class KeyManager {
     return this.#opened;
   }
 
-  /** Resolves when another member has sealed a copy for this one. */
-  async waitForCopy(signal: AbortSignal): Promise<OpenedKeyring> {
-    for (;;) {
-      const opened = await this.load();
-      if (opened.shared) return opened;
-      await this.#requestCopy(opened);
-      await this.#waitForChange(opened, signal);
-      signal.throwIfAborted();
-    }
-  }
-
   /** Runs until `signal` aborts. */
   async run(steps: StepDeps, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#deps;
+    let retryMs = minRetryMs;
     const onError = async (error: unknown): Promise<void> => {
       this.#activity = errorMessage(error);
-      if (!signal.aborted && !isTransientStoreError(error))
-        log('background task failed', { task: "manage the cluster's keys" }, error);
+      const isLasting = !signal.aborted && !isTransientStoreError(error);
+      if (isLasting) log('background task failed', { task: "manage the cluster's keys" }, error);
       await sleep(clock, retryMs, signal);
+      if (isLasting) retryMs = Math.min(2 * retryMs, maxRetryMs);
     };
-    while (!signal.aborted) await this.#runOnce(steps, signal).catch(onError);
+    const onSuccess = (): void => {
+      retryMs = minRetryMs;
+    };
+    while (!signal.aborted) await this.#runOnce(steps, signal).then(onSuccess, onError);
   }
 
   /** Asks each member for its report. */
@@ -148,7 +146,7 @@ export class KeyManager {
   async #runOnce(steps: StepDeps, signal: AbortSignal): Promise<void> {
     const opened = await this.load();
     const { keyring, shared } = opened;
-    if (shared === undefined) await this.#requestCopy(opened);
+    if (shared === undefined) await this.requestCopy(opened);
     else if (keyring) {
       // A new member must not wait for a step that takes long.
       if (await this.#updateCopies(opened, { keyring, shared })) return;
@@ -157,14 +155,14 @@ export class KeyManager {
         await this.#lead(opened, { keyring, shared }, steps, signal);
     }
     this.#activity = undefined;
-    await this.#waitForChange(opened, signal);
+    await this.waitForChange(opened, signal);
   }
 
   /**
    * A member that has lost its key marks its copy, because the others ask only members without one.
    * The copy itself stays, in case the operator puts the key back.
    */
-  async #requestCopy(record: KeyringRecord): Promise<void> {
+  async requestCopy(record: KeyringRecord): Promise<void> {
     if (this.#memberKeys.length === 0) await this.#addMemberKey();
     const { keyring } = record;
     if (!keyring?.copies.some(({ memberId }) => memberId === this.#ownId)) return;
@@ -215,9 +213,13 @@ export class KeyManager {
     const decision = decideStep(state.keyring, members);
     const { task } = state.keyring;
     if (task === undefined || decision.type === 'idle' || decision.type === 'wait') return;
-    if (decision.type === 'adopt') {
+    if (decision.type === 'adopt' || decision.type === 'repeat') {
       const confirmedIds = members.map(({ id }) => id);
-      await writeKeyring(store, record, { ...state.keyring, task: { ...task, confirmedIds } });
+      const nextTask =
+        decision.type === 'adopt'
+          ? { ...task, confirmedIds }
+          : createTask('replace', confirmedIds, task);
+      await writeKeyring(store, record, { ...state.keyring, task: nextTask });
       return;
     }
     const onProgress = (activity: string): void => {
@@ -226,10 +228,11 @@ export class KeyManager {
       if (!node.isLeader) throw new StoreError('not-leader');
       this.#activity = activity;
     };
+    const deps = { store, clock, rewriteSecrets, onProgress };
     const next =
       decision.type === 'advance'
-        ? await enterStep(decision.step, task, state, { store, clock, rewriteSecrets, onProgress })
-        : finishTask(state);
+        ? await enterStep(decision.step, task, state, deps)
+        : await finishTask(state, deps);
     const keyring = await withCopies(next, members);
     if (await writeKeyring(store, record, keyring, next.otherOps))
       log('keys command has advanced', {
@@ -238,7 +241,8 @@ export class KeyManager {
       });
   }
 
-  async #waitForChange({ keyring, revision }: KeyringRecord, signal: AbortSignal): Promise<void> {
+  /** Resolves when the keyring has changed, or when it is time to ask the members again. */
+  async waitForChange({ keyring, revision }: KeyringRecord, signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
     const ended = new AbortController();
     const end = (): void => {

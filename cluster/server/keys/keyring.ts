@@ -1,6 +1,7 @@
 // The keyring is one record in the store. It has the keys that the members share, sealed to each
 // member, and the step that a running `frontdesk keys` command has reached. Its types are stored
 // data, so fields may only be added.
+import { randomUUID } from 'node:crypto';
 import type { ManagedKey } from '../../../apiserver/encryption/managed-encryption.ts';
 import type { KeyCommand } from '../../../apiserver/http/endpoints/key-types.ts';
 import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
@@ -34,12 +35,27 @@ export interface KeyTask {
   readonly step: Step;
   /** Only these members may get the new CA. */
   readonly confirmedIds: readonly string[];
-  /** From the step `compact` on, the revision at which every Secret had the new key. */
+  /** True for `encrypt`, and for a `replace` that has taken the place of one. */
+  readonly erases: boolean;
+  /** The store's revision at the start of `compact`, and then at that of `erase`. */
   readonly revision?: number;
 }
 
+/** @param superseded The task whose place the new one takes, and whose work it must finish. */
+export const createTask = (
+  command: KeyCommand,
+  confirmedIds: readonly string[],
+  superseded: KeyTask | undefined,
+): KeyTask => ({
+  id: randomUUID(),
+  command,
+  step: 'prepare',
+  confirmedIds,
+  erases: command === 'encrypt' || superseded?.erases === true,
+});
+
 export interface Recipient {
-  /** Empty if the member has lost the private key. */
+  /** Empty after the member has lost its private key, so that a peer seals a new copy. */
   readonly memberId: string;
   readonly publicKey: string;
 }

@@ -56,25 +56,31 @@ export async function enterStep(
       const revision = await rewriteSecrets(keyring.writeKey ?? '', onProgress);
       return { keyring: { ...keyring, task: { ...keyring.task, revision } }, shared };
     }
-    case 'erase':
+    case 'erase': {
       await store.compact(task.revision ?? 0).catch((error: unknown) => {
         if (!isStoreError(error, 'compacted')) throw error;
       });
-      return { keyring, shared };
+      const { revision } = await store.status();
+      return { keyring: { ...keyring, task: { ...keyring.task, revision } }, shared };
+    }
     case 'prepare':
     case 'use':
       return { keyring, shared };
   }
 }
 
-/**
- * The previous encryption key stays until the next rotation. A write that has timed out before the
- * switch can still be committed after the last Secret was rewritten.
- */
-export const finishTask = ({ keyring, shared }: KeyringState): KeyringState => ({
-  keyring: { ...keyring, task: undefined },
-  shared: { encryptionKeys: shared.encryptionKeys.slice(0, 2) },
-});
+/** Does the work that is left, and returns the state without a task. */
+export async function finishTask(
+  { keyring, shared: { encryptionKeys } }: KeyringState,
+  { rewriteSecrets, onProgress }: LeaderDeps,
+): Promise<KeyringState> {
+  const finished = { ...keyring, task: undefined };
+  if (keyring.task?.step === 'revoke') return { keyring: finished, shared: { encryptionKeys } };
+  if (keyring.task?.step === 'rewrite') await rewriteSecrets(keyring.writeKey ?? '', onProgress);
+  // The previous key stays until the next rotation. The history may need it, and so may a write that
+  // has timed out before the switch, and is committed after the last Secret was rewritten.
+  return { keyring: finished, shared: { encryptionKeys: encryptionKeys.slice(0, 2) } };
+}
 
 const generateKey = (clock: Clock): ManagedKey => ({
   name: managedKeyPrefix + randomBytes(4).toString('hex'),

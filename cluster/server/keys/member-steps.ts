@@ -2,14 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
-import {
-  frontProxyCaName,
-  isGeneratedCa,
-  readFileIfExists,
-  readPair,
-  savePair,
-  writePrivate,
-} from '../../../apiserver/pki/pki.ts';
+import { readFileIfExists, savePair, writePrivate } from '../../../apiserver/pki/pki.ts';
 import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
 import { syncPath } from '../../../runtime/files/sync-path.ts';
 import { barrierTxn } from '../../../store/index.ts';
@@ -37,8 +30,11 @@ export async function performStep(
       return;
     case 'use':
       if (ca) await switchKeyFiles(ca, deps);
-      await keyUsers.reloadKeys();
-      await keyUsers.endSessions();
+      try {
+        await keyUsers.reloadKeys();
+      } finally {
+        await keyUsers.endSessions();
+      }
       return;
     case 'revoke': {
       await trustOnlyOwnCa(deps);
@@ -58,7 +54,7 @@ export async function performStep(
       await caches.dispatched(task.revision ?? 0);
       return;
     case 'erase':
-      deps.onKeptFiles((await snapshots?.eraseCompacted()) ?? []);
+      deps.onKeptFiles((await snapshots?.eraseCompacted(task.revision ?? 0)) ?? []);
       return;
     case 'prepare':
     case 'distribute':
@@ -80,7 +76,7 @@ export async function trustOnlyOwnCa({ dataDir, peerTls }: MemberStepDeps): Prom
   await peerTls?.reload();
 }
 
-/** The CA comes last, because it shows that the other files are new. */
+/** `ca.key` is written last, so a repeat can tell that the other keys are already new. */
 export async function switchKeyFiles(
   ca: KeyPair,
   { dataDir, peerTls }: MemberStepDeps,
@@ -89,8 +85,7 @@ export async function switchKeyFiles(
   if ((await readFileIfExists(pathOf('ca.key'))) !== ca.key) {
     const { generatePrivateKey } = await import('../../../apiserver/pki/certificates.ts');
     await writePrivate(pathOf('service-account.key'), generatePrivateKey(), { flush: true });
-    const proxyCa = await readPair(pathOf('front-proxy-ca.crt'), pathOf('front-proxy-ca.key'));
-    if (proxyCa && isGeneratedCa(proxyCa, frontProxyCaName)) await rm(pathOf('front-proxy-ca.key'));
+    await rm(pathOf('front-proxy-ca.key'), { force: true });
   }
   await savePair(pathOf('ca.crt'), pathOf('ca.key'), ca);
   await peerTls?.reload();

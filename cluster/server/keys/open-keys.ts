@@ -1,5 +1,4 @@
 // Gives a starting server its copy of the cluster's keys, before it reads or writes any object.
-import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -8,16 +7,21 @@ import {
   ManagedEncryption,
 } from '../../../apiserver/encryption/managed-encryption.ts';
 import { memberKeyPath, readMemberKeys } from '../../../apiserver/pki/member-keys.ts';
-import { caCommonName, isGeneratedCa, readFileIfExists } from '../../../apiserver/pki/pki.ts';
-import { BootstrapError, type KeyValueStore } from '../../../store/index.ts';
+import {
+  caCommonName,
+  frontProxyCaName,
+  isGeneratedCa,
+  readFileIfExists,
+} from '../../../apiserver/pki/pki.ts';
+import { BootstrapError, isStoreError, type KeyValueStore } from '../../../store/index.ts';
 import type { Config } from '../../flags/config.ts';
 import { peerCasPath } from '../certs/member-tls.ts';
 import type { ClusterKeys, ServerContext } from '../server-context.ts';
-import { isReplacingCa } from './decide-keys.ts';
+import { isReplacingCa, reportOf } from './decide-keys.ts';
 import { KeyCommands } from './key-commands.ts';
 import { KeyManager, type OpenedKeyring } from './key-manager.ts';
 import { KeyUsers } from './key-users.ts';
-import { openCopy, readKeyring, writeKeyring } from './keyring.ts';
+import { createTask, openCopy, readKeyring, writeKeyring } from './keyring.ts';
 import { performStep, switchKeyFiles, trustOnlyOwnCa } from './member-steps.ts';
 import { countSecretsByKey, rewriteSecrets } from './stored-secrets.ts';
 
@@ -34,7 +38,7 @@ export const createKeyContext = (dataDir: string): KeyContext => ({
 });
 
 /**
- * Resolves to undefined if the server can take no part in the `keys` commands.
+ * Resolves to undefined with an external etcd, which has no `keys` commands.
  * @throws BootstrapError if the server lacks the key of its Secrets.
  */
 export async function openKeys(
@@ -45,8 +49,7 @@ export async function openKeys(
   const { keyRoot } = config;
   const { store, node, log, lifetime } = context;
   if (node === undefined) {
-    const isLoaded = await loadEncryptionKeys(store, keyRoot, dataDir, encryption);
-    if (!isLoaded) await refuseLostKeys(config, context, dataDir);
+    await loadFromEtcd(config, context, dataDir, encryption);
     return undefined;
   }
   let keptFiles: readonly string[] = [];
@@ -61,7 +64,6 @@ export async function openKeys(
   const manager = new KeyManager({ ...context, node, dataDir, encryption, describe });
   context.sharedSettings?.reportKeysWith(() => manager.report);
   const opened = await obtainCopy(config, context, dataDir, manager);
-  if (opened === undefined) return undefined;
 
   const onKeptFiles = (paths: readonly string[]): void => {
     keptFiles = paths;
@@ -107,28 +109,46 @@ export async function loadEncryptionKeys(
   return shared !== undefined;
 }
 
-/** Resolves to undefined if the server starts without the keys of its Secrets. */
+async function loadFromEtcd(
+  config: Config,
+  context: ServerContext,
+  dataDir: string,
+  encryption: ManagedEncryption,
+): Promise<void> {
+  try {
+    const isLoaded = await loadEncryptionKeys(context.store, config.keyRoot, dataDir, encryption);
+    if (!isLoaded) await refuseLostKeys(config, context, dataDir);
+  } catch (error) {
+    // An etcd user may have access only to --etcd-prefix. A later check refuses unreadable Secrets.
+    if (!isStoreError(error, 'permission-denied')) throw error;
+  }
+}
+
+/** The result lacks the shared keys only if the operator has declared them lost. */
 async function obtainCopy(
   config: Config,
   context: ServerContext,
   dataDir: string,
   manager: KeyManager,
-): Promise<OpenedKeyring | undefined> {
-  const { store, node, log, starting } = context;
-  const opened = await manager.load();
-  if (opened.shared) return opened;
-  const hasPeers = (node?.knownMembers.length ?? 0) > 1;
-  if (hasPeers && context.encryption?.declaresKeysLost() !== true) {
-    log("waiting for another member to hand over the cluster's keys");
-    return manager.waitForCopy(starting);
+): Promise<OpenedKeyring> {
+  const { store, log, starting } = context;
+  for (let attempt = 1; ; attempt++) {
+    const opened = await manager.load();
+    if (opened.shared) return opened;
+    const members = await manager.readMembers();
+    if (members.every((member) => reportOf(member)?.lacksCopy)) {
+      if (await refuseLostKeys(config, context, dataDir)) return opened;
+      // Nothing needs the lost keys, so encryption stays on with a new one.
+      const task = createTask('encrypt', [], undefined);
+      const keyring = { keyRoot: config.keyRoot, copies: [], task };
+      await writeKeyring(store, opened, opened.keyring?.writeKey ? keyring : undefined);
+      continue;
+    }
+    if (attempt === 1) log("waiting for another member to hand over the cluster's keys");
+    await manager.requestCopy(opened);
+    await manager.waitForChange(opened, starting);
+    starting.throwIfAborted();
   }
-  if ((await refuseLostKeys(config, context, dataDir)) || hasPeers) return undefined;
-  // Nothing needs the lost keys, so encryption stays on with a new one.
-  const task = { id: randomUUID(), command: 'encrypt', step: 'prepare', confirmedIds: [] } as const;
-  const wasEncrypting = opened.keyring?.writeKey !== undefined;
-  const keyring = wasEncrypting ? { keyRoot: config.keyRoot, copies: [], task } : undefined;
-  await writeKeyring(store, opened, keyring);
-  return manager.load();
 }
 
 /**
@@ -152,13 +172,17 @@ async function refuseLostKeys(
 async function findSuppliedKey(config: Config, dataDir: string): Promise<string | undefined> {
   if (config.accountTokens.signingKeyFile !== undefined)
     return '--service-account-signing-key-file';
-  const certificate = await readFileIfExists(join(dataDir, 'pki', 'ca.crt'));
-  // The start reports a damaged certificate with its remedy, and generates a missing one.
+  if (await isSuppliedCa(join(dataDir, 'pki', 'ca.crt'), caCommonName)) return 'pki/ca.crt';
+  const proxyCaPath = join(dataDir, 'pki', 'front-proxy-ca.crt');
+  return (await isSuppliedCa(proxyCaPath, frontProxyCaName)) ? 'pki/front-proxy-ca.crt' : undefined;
+}
+
+async function isSuppliedCa(path: string, commonName: string): Promise<boolean> {
+  const certificate = await readFileIfExists(path);
   try {
-    const isSupplied = certificate !== undefined && !isGeneratedCa({ certificate }, caCommonName);
-    return isSupplied ? 'pki/ca.crt' : undefined;
+    return certificate !== undefined && !isGeneratedCa({ certificate }, commonName);
   } catch {
-    return undefined;
+    return false; // The start reports a damaged certificate with its remedy.
   }
 }
 

@@ -213,6 +213,7 @@ function metricsDeps(handlerDeps: HandlerDeps): MetricsDeps {
     auditLog: handlerDeps.auditLog,
     undecryptableObjects: () => apiDeps.caches.countUndecryptable(),
     hasKeyConflict: () => handlerDeps.keyAgreement?.problem !== undefined,
+    isKeysCommandRunning: () => handlerDeps.keys?.isRunning === true,
     authMetrics: () => [
       ...handlerDeps.authenticators.metrics(),
       ...handlerDeps.authorizationMetrics(),

@@ -152,7 +152,7 @@ export async function serveApi(
   };
 }
 
-/** The caller of `keys replace` must learn that it has finished, and gets nothing but that. */
+/** Progress streams stay open, so that the caller of `keys replace` learns the result. */
 async function endEarlierRequests(listener: ApiListener): Promise<void> {
   listener.disconnectRequests(({ info }) => !info.path.startsWith(keyCommandsPrefix));
   await listener.reloadNamedCertificate();
