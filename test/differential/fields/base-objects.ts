@@ -3,12 +3,23 @@
 export const time = '2020-01-02T03:04:05Z';
 export const microTime = '2020-01-02T03:04:05.000006Z';
 export const uid = '11111111-1111-1111-1111-111111111111';
-const certificateRequest = btoa(`-----BEGIN CERTIFICATE REQUEST-----
-MIGNMEECAQAwDjEMMAoGA1UEAwwDd2ViMCowBQYDK2VwAyEAv0QYT+U7HUO5l1vv
+const encodedRequest = `MIGNMEECAQAwDjEMMAoGA1UEAwwDd2ViMCowBQYDK2VwAyEAv0QYT+U7HUO5l1vv
 pahGIZKvwV7eFalrqwRJ2/5VtF6gADAFBgMrZXADQQBZzdgHTMVFZDS3RlGDO6eR
-erLV9QPU1oEtp8j+O2fbXmhS2Up8rpDo5WuzfmlZ0o7d8RLZ2xMrU3Ys/d6kv/AD
+erLV9QPU1oEtp8j+O2fbXmhS2Up8rpDo5WuzfmlZ0o7d8RLZ2xMrU3Ys/d6kv/AD`;
+const certificateRequest = btoa(`-----BEGIN CERTIFICATE REQUEST-----
+${encodedRequest}
 -----END CERTIFICATE REQUEST-----
 `);
+const trustBundle = `-----BEGIN CERTIFICATE-----
+MIIBHzCB0qADAgECAgEBMAUGAytlcDAOMQwwCgYDVQQDDAN3ZWIwIBcNMjcwMTEw
+MDcyMzEwWhgPMjEyNjEyMTcwNzIzMTBaMA4xDDAKBgNVBAMMA3dlYjAqMAUGAytl
+cAMhAIb50NuGPMSwYgRP9HDOKrRmI6aI5oyK6VrdPvap1Hfco1MwUTAdBgNVHQ4E
+FgQUGLWeBaKF+fYkfb/KUM+IiQc/y28wHwYDVR0jBBgwFoAUGLWeBaKF+fYkfb/K
+UM+IiQc/y28wDwYDVR0TAQH/BAUwAwEB/zAFBgMrZXADQQDuLC+Wec7o9JJpw5DB
+KrmXTWWk28wpQwLt21RI3dQEhLTID+j/JFsiqZYYFSYEIzu6wGzikinURp2vE52P
+txMH
+-----END CERTIFICATE-----
+`;
 const labels = { app: 'web' };
 const selector = { matchLabels: labels };
 export const podSpec = { containers: [{ name: 'web', image: 'web:1' }] };
@@ -44,6 +55,11 @@ const scaler = {
 };
 const devices = { requests: [{ name: 'web', exactly: { deviceClassName: 'web' } }] };
 const device = { driver: 'gpu.example.com', pool: 'web', device: 'web' };
+const allocation = { devices: { results: [{ request: 'web', ...device }] } };
+const pool = { name: 'web', generation: 1, resourceSliceCount: 1 };
+const counters = { memory: { value: '1Gi' } };
+const taint = { key: 'web', effect: 'NoSchedule' };
+const mutation = { patchType: 'JSONPatch', jsonPatch: { expression: '[JSONPatch{op: "test"}]' } };
 const backend = { service: { name: 'web', port: { number: 80 } } };
 const resourceAttributes = { verb: 'get', resource: 'pods', namespace: '$NAMESPACE' };
 const replicaStatus = { replicas: 3, readyReplicas: 2, availableReplicas: 1 };
@@ -134,6 +150,14 @@ export const baseObjects = {
     status: { observedGeneration: 1, typeChecking: {} },
   },
   ValidatingAdmissionPolicyBinding: { spec: { policyName: 'none', validationActions: ['Warn'] } },
+  MutatingAdmissionPolicy: {
+    spec: {
+      matchConstraints: { resourceRules: [rule] },
+      mutations: [mutation],
+      reinvocationPolicy: 'Never',
+    },
+  },
+  MutatingAdmissionPolicyBinding: { spec: { policyName: 'none' } },
   CustomResourceDefinition: {
     metadata: { name: 'things.new.example.com' },
     spec: crdSpec('new.example.com'),
@@ -176,6 +200,19 @@ export const baseObjects = {
   CertificateSigningRequest: {
     spec: { request: certificateRequest, signerName: 'example.com/web', usages: ['client auth'] },
   },
+  ClusterTrustBundle: { spec: { trustBundle } },
+  PodCertificateRequest: {
+    spec: {
+      signerName: 'example.com/web',
+      podName: 'web',
+      podUID: uid,
+      serviceAccountName: 'web',
+      serviceAccountUID: uid,
+      nodeName: 'web',
+      nodeUID: uid,
+      stubPKCS10Request: encodedRequest.replaceAll('\n', ''),
+    },
+  },
   Lease: { spec: {} },
   EndpointSlice: { addressType: 'IPv4', endpoints: [{ addresses: ['10.1.0.1'] }], ports },
   FlowSchema: {
@@ -209,14 +246,19 @@ export const baseObjects = {
   Role: { rules },
   RoleBinding: roleBinding,
   DeviceClass: { spec: {} },
+  DeviceTaintRule: { spec: { taint } },
   ResourceClaim: { spec: { devices } },
+  'ResourceClaim/allocated': { spec: { devices }, status: { allocation } },
   ResourceClaimTemplate: { spec: { spec: { devices } } },
-  ResourceSlice: {
+  ResourceSlice: { spec: { driver: device.driver, nodeName: 'web', pool } },
+  'ResourceSlice/shared': {
     spec: {
       driver: device.driver,
-      nodeName: 'web',
-      pool: { name: 'web', generation: 1, resourceSliceCount: 1 },
+      allNodes: true,
+      pool,
+      devices: [{ name: 'web', allowMultipleAllocations: true, taints: [taint] }],
     },
+    stored: { metadata: { name: 'shared' } },
   },
   PriorityClass: { value: 10 },
   CSIDriver: { spec: {} },
@@ -227,6 +269,9 @@ export const baseObjects = {
     spec: { attacher: 'csi.example.com', nodeName: 'web', source: { persistentVolumeName: 'web' } },
   },
   VolumeAttributesClass: { driverName: 'csi.example.com', parameters: labels },
+  StorageVersionMigration: {
+    spec: { resource: { group: 'none.example.com', resource: 'things' } },
+  },
 };
 
 // What a type needs to be valid, beyond the fields that its schema requires.
@@ -234,7 +279,6 @@ const named = { name: 'web' };
 const exec = { exec: { command: ['true'] } };
 const requirement = nodeTerm.matchExpressions[0];
 const iscsi = { iqn: 'iqn.2020-01.com.example:web' };
-const allocation = { devices: { results: [{ request: 'web', ...device }] } };
 const opaque = { opaque: { driver: device.driver, parameters: { a: 1 } } };
 export const minimalFields = {
   Container: { name: 'other', image: 'web:1' },
@@ -292,6 +336,9 @@ export const minimalFields = {
   NamedRuleWithOperations: rule,
   ParamKind: { apiVersion: 'v1', kind: 'ConfigMap' },
   ParamRef: { name: 'web', parameterNotFoundAction: 'Allow' },
+  Mutation: mutation,
+  JSONPatch: mutation.jsonPatch,
+  ApplyConfiguration: { expression: 'Object{}' },
   ExpressionWarning: { fieldRef: 'spec.validations[0].expression' },
   ServiceReference: clientConfig.service,
   CustomResourceConversion: { strategy: 'None' },
@@ -321,6 +368,10 @@ export const minimalFields = {
   DeviceSelector: { cel: { expression: 'true' } },
   DeviceConstraint: { matchAttribute: 'example.com/web' },
   DeviceAttribute: { string: 'web' },
+  DeviceCapacity: { value: '4' },
+  CapacityRequestPolicy: { default: '1' },
+  CounterSet: { counters },
+  DeviceCounterConsumption: { counters },
   DeviceClassConfiguration: opaque,
   DeviceClaimConfiguration: opaque,
   DeviceAllocationConfiguration: { source: 'FromClaim', ...opaque },
@@ -370,6 +421,10 @@ export const siblingRules = [
   [/^WebhookClientConfig\.url$|^IngressBackend\.resource$/, without('service')],
   [/^ServiceBackendPort\.name$/, without('number')],
   [/^ParamRef\.selector$/, without('name')],
+  [
+    /^Mutation\.applyConfiguration$/,
+    () => ({ patchType: 'ApplyConfiguration', jsonPatch: undefined }),
+  ],
   [/^CustomResourceConversion\.webhook$/, () => ({ strategy: 'Webhook' })],
   [/^MetricSpec\.(?!type|resource)/, (field) => ({ type: upperFirst(field), resource: undefined })],
   [/^Subject\.(group|serviceAccount)$/, (field) => ({ kind: upperFirst(field), user: undefined })],
@@ -378,7 +433,7 @@ export const siblingRules = [
   [/ReviewSpec\.nonResourceAttributes$/, without('resourceAttributes')],
   [/^DeviceRequest\.firstAvailable$/, without('exactly')],
   [/^DeviceAttribute\.(?!string)/, without('string')],
-  [/^ResourceSliceSpec\.(nodeSelector|allNodes)$/, without('nodeName')],
+  [/^ResourceSliceSpec\.(nodeSelector|allNodes|perDeviceNodeSelection)$/, without('nodeName')],
   [/^ResourceClaimStatus\.(devices|reservedFor)$/, () => ({ allocation })],
   [/^VolumeAttachmentSource\.inlineVolumeSpec$/, without('persistentVolumeName')],
 ];

@@ -82,6 +82,7 @@ export async function discoverBases(api) {
     const labels = Object.keys(baseObjects).filter(
       (label) => label.split('/')[0] === kind || label === `${kind}@${apiVersion}`,
     );
+    assert(labels.length > 0, `base-objects.ts has no ${kind} of ${apiVersion}`);
     const objects = fullObjects.filter(
       (full) => full.kind === kind && full.apiVersion === apiVersion,
     );

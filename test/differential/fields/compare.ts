@@ -1,7 +1,6 @@
 import { discoverBases } from './bases.ts';
 import { drawCases, namedCase } from './cases.ts';
-import { explainDifference } from './known-difference-matching.ts';
-import { knownDifferences } from './known-differences.ts';
+import { explainDifference, knownDifferencesIn } from './known-difference-matching.ts';
 import { Report } from './report.ts';
 import { findDifferences } from './responses.ts';
 import { createRunner, withOurServer, withRealServer } from './servers.ts';
@@ -15,26 +14,29 @@ const fixedCases = ['update', 'json'].map((verb) => [
   { 'spec.podSelector.matchLabels.app': removeField },
 ]);
 
-async function explainsItsExample(entry, bases, runOnBoth) {
+async function explainsItsExample(known, entry, bases, runOnBoth) {
   const testCase = namedCase(bases, ...entry.example);
   if (!testCase) return false;
   const [real, ours] = await runOnBoth(testCase);
   return findDifferences(real, ours).some((difference) =>
-    explainDifference(testCase, real, ours, difference).includes(entry),
+    explainDifference(known, testCase, real, ours, difference).includes(entry),
   );
 }
 
 /** Sends the cases to both servers. `only` is a pattern for the labels of the bases. */
 export async function compareServers({ seed, count, only = '' }) {
-  const report = new Report();
+  let report;
   await withRealServer((real, release) =>
     withOurServer(release, async (ours) => {
+      const known = knownDifferencesIn(release);
+      report = new Report(known);
       const bases = (await discoverBases(real)).filter(({ label }) => label.match(only));
       const runners = await Promise.all([real, ours].map((api) => createRunner(api, bases)));
       const runOnBoth = (testCase) => Promise.all(runners.map((run) => run(testCase)));
       // The examples need all the bases.
-      for (const entry of only === '' ? knownDifferences : [])
-        if (!(await explainsItsExample(entry, bases, runOnBoth))) report.unused.push(entry.reason);
+      for (const entry of only === '' ? known : [])
+        if (!(await explainsItsExample(known, entry, bases, runOnBoth)))
+          report.unused.push(entry.reason);
       const fixed = only === '' ? fixedCases.map((named) => namedCase(bases, ...named)) : [];
       const queue = [...fixed, ...drawCases(bases, seed, count)].values();
       const work = async () => {

@@ -1,19 +1,22 @@
 // Checks that an entry explains kube-apiserver's bug, and not a fault of frontdesk beside it.
-import { explainDifference } from './known-difference-matching.ts';
+import { explainDifference, knownDifferencesIn } from './known-difference-matching.ts';
 import { findDifferences } from './responses.ts';
 
 const empty = { result: [], warnings: [], causes: [], text: [] };
 const accepted = (...result) => ({ ...empty, verdict: ['accepted'], code: ['200'], result });
 const rejected = (...text) => ({ ...empty, verdict: ['rejected'], code: ['422'], text });
 
-function isKnown(request, values, real, ours) {
+function isKnown(request, values, real, ours, release = '1.36') {
   const [kind, verb] = request.split(' ');
   const changes = Object.entries(values).map(([path, value]) => ({
     steps: path.split('.').map((key) => ({ key })),
     value,
   }));
   const [difference] = findDifferences(real, ours);
-  return explainDifference({ base: { kind }, verb, changes }, real, ours, difference).length > 0;
+  const testCase = { base: { kind }, verb, changes };
+  return (
+    explainDifference(knownDifferencesIn(release), testCase, real, ours, difference).length > 0
+  );
 }
 
 it('a rejected node port is known only if it is out of range and the only error', () => {
@@ -34,6 +37,14 @@ it('a higher generation is known only if the object did not change', () => {
       accepted('.metadata.generation=1'),
     );
   expect([isKnownIf(true), isKnownIf(false)]).toEqual([true, false]);
+});
+
+it('a bug is known only in the releases that have it', () => {
+  const values = { 'status.conditions.0.type': 'Ready' };
+  const real = accepted('.status.conditions.0.type="Ready"');
+  const isKnownIn = (release) =>
+    isKnown('ServiceCIDR create', values, real, accepted('.status={}'), release);
+  expect(['1.35', '1.36'].map(isKnownIn)).toEqual([true, false]);
 });
 
 it('two bugs in one case are known, but not with a line that neither explains', () => {

@@ -2,6 +2,7 @@
 // and an `example` for namedCase that it must explain in every run. Its other fields are optional,
 // and each narrows it:
 //
+//   since, until              The first and the last minor release of the real server.
 //   kind, verb, subresource   Patterns for the request.
 //   path, value               A pattern and a predicate, which one of the changes must both satisfy.
 //   codes                     A pattern for the two status codes, with the real one first.
@@ -11,8 +12,17 @@
 //                             it explains no other line. If it has neither, it explains all.
 //   normalize                 A line is explained only if the other server has one that is equal to
 //                             it after this function.
+import { minorOf } from '../../../apiserver/releases/release.ts';
 import { pathOf } from './cases.ts';
 import { knownDifferences } from './known-differences.ts';
+
+/** Returns the entries that hold for a release, such as `1.36`. */
+export function knownDifferencesIn(release: string) {
+  const minor = minorOf(release);
+  return knownDifferences.filter(
+    ({ since = minor, until = minor }) => since <= minor && minor <= until,
+  );
+}
 
 const matches = (pattern, text) => pattern === undefined || pattern.test(text);
 
@@ -47,11 +57,11 @@ function explainsLine(entry, difference, side, line) {
 }
 
 /**
- * Returns the entries that together explain each line of a difference, because one case can meet
+ * Returns the entries of `known` that together explain each line of a difference, because one case can meet
  * several bugs. Returns none if a line is left.
  */
-export function explainDifference(testCase, real, ours, difference) {
-  const entries = knownDifferences.filter((entry) => applies(entry, testCase, real, ours));
+export function explainDifference(known, testCase, real, ours, difference) {
+  const entries = known.filter((entry) => applies(entry, testCase, real, ours));
   const entriesByLine = ['onlyReal', 'onlyOurs'].flatMap((side) =>
     difference[side].map((line) =>
       entries.filter((entry) => explainsLine(entry, difference, side, line)),

@@ -85,6 +85,7 @@ export const knownDifferences = [
   },
   {
     reason: 'a write of a ServiceCIDR sets its status',
+    until: 35,
     example: ['ServiceCIDR create', { 'status.conditions.0.type': 'Ready' }],
     kind: /^ServiceCIDR$/,
     subresource: /^$/,
@@ -102,6 +103,7 @@ export const knownDifferences = [
   },
   {
     reason: "an apply to a ServiceCIDR's status owns the other fields too",
+    until: 35,
     example: ['ServiceCIDR apply-with-force status', { 'spec.cidrs': ['10.1.0.0/16'] }],
     kind: /^ServiceCIDR$/,
     verb: apply,
@@ -111,6 +113,7 @@ export const knownDifferences = [
   },
   {
     reason: "an apply to a ServiceCIDR's status conflicts with the owner of the spec",
+    until: 35,
     example: ['ServiceCIDR apply-as-other status', { 'spec.cidrs': ['10.1.0.0/16'] }],
     kind: /^ServiceCIDR$/,
     verb: apply,
@@ -139,6 +142,7 @@ export const knownDifferences = [
   },
   {
     reason: 'a resize adds any resource to a container that has none',
+    until: 34,
     example: [
       'Pod update resize',
       { 'spec.containers.0.resources.limits': { 'ephemeral-storage': '2Mi' } },
@@ -151,6 +155,7 @@ export const knownDifferences = [
   },
   {
     reason: 'a resize that adds an invalid resource to a container lacks an error',
+    until: 34,
     example: ['Pod update resize', { 'spec.containers.0.resources.limits': { gpu: '100m' } }],
     subresource: /^resize$/,
     path: containerResources,

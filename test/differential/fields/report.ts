@@ -22,6 +22,12 @@ export class Report {
   caseCount = 0;
   /** For each group, the number of cases in which each aspect was compared. */
   #counts = new Map();
+  #known;
+
+  /** Takes the known differences of the release. */
+  constructor(known) {
+    this.#known = known;
+  }
 
   add(testCase, real, ours) {
     this.caseCount++;
@@ -40,7 +46,7 @@ export class Report {
     for (const aspect of comparableAspects(real, ours)) counts[aspect] = (counts[aspect] ?? 0) + 1;
     for (const difference of findDifferences(real, ours)) {
       const name = describeCase(testCase);
-      const reason = explainDifference(testCase, real, ours, difference)[0]?.reason;
+      const reason = explainDifference(this.#known, testCase, real, ours, difference)[0]?.reason;
       const errors = difference.aspect === 'verdict' ? [...real.text, ...ours.text] : undefined;
       this.differences.push({ group, name, ...difference, errors, reason });
       if (reason !== undefined && ['verdict', 'result'].includes(difference.aspect))

@@ -43,7 +43,12 @@ export async function withOurServer(release, use) {
     'in-memory': true,
     'enable-aggregation': true,
     // The real server runs without kube-controller-manager, which has these controllers.
-    controllers: '*,-service-cidr-controller,-validatingadmissionpolicy-status-controller',
+    controllers: [
+      '*',
+      '-service-cidr-controller',
+      '-storage-version-migrator-controller',
+      '-validatingadmissionpolicy-status-controller',
+    ].join(),
   };
   const server = await ServerProcess.start(
     Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
