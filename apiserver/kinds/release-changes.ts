@@ -19,6 +19,7 @@ import { defaults, type Defaulter } from './validation/defaults.ts';
 import { cronJobDefaults } from './batch/cron-job/cron-job.ts';
 import { basicPodDefaults, templateDefaults } from './core/pod/defaults.ts';
 import { completePodLevelResources } from './core/pod/pod-resources.ts';
+import { withStatus } from './validation/status.ts';
 
 interface Change {
   /** A key of the table in built-in-kinds.ts. */
@@ -104,7 +105,25 @@ const deferPodLevelDefaults: Change['change'] = ({ prepareForCreate, prepareForU
   },
 });
 
+/** From these releases on, an update does not check the format of `name` and `generateName`. */
+const namesUncheckedOnUpdate = Object.entries({
+  'networkpolicies.networking.k8s.io': 36,
+  replicationcontrollers: 35,
+  'jobs.batch': 37,
+}).map(([resource, when]): Change => ({
+  resource,
+  when,
+  change: () => ({ checksNameOn: ['create'] }),
+}));
+
+const declaredNameFormats = ['replicationcontrollers', 'deviceclasses.resource.k8s.io'].map(
+  (resource): Change => ({ resource, when: 35, change: () => ({ nameFormat: 'long-name' }) }),
+);
+
 const changes: readonly Change[] = [
+  ...namesUncheckedOnUpdate,
+  ...declaredNameFormats,
+  { resource: 'csinodes.storage.k8s.io', when: 37, change: () => withStatus() },
   ...requiredImageReferences,
   ...reservedAdmissionNames,
   { resource: 'pods', when: 'PodLevelResourcesFixDefaulting', change: deferPodLevelDefaults },

@@ -415,11 +415,17 @@ const fieldsOf37 = [
     'core.v1.SecretVolumeSource defaultUser',
     'core.v1.ServiceAccountTokenProjection user',
   ),
+  fields(['core.v1.PersistentVolumeClaimStatus healthStatus', 'storage.v1.CSINode status'], {
+    since: 37,
+  }),
+  field('core.v1.PersistentVolumeClaimStatus healthStatus', {
+    kinds: ['PersistentVolumeClaim'],
+    gate: 'CSIVolumeHealth',
+  }),
   addedIn37(
     'CSIVolumeHealth',
-    'core.v1.PersistentVolumeClaimStatus healthStatus',
     'core.v1.PodStatus volumeHealth',
-    'storage.v1.CSINode status',
+    'storage.v1.CSINodeStatus storageHealth',
   ),
   addedIn37(
     'DRADerivedAttributes',
@@ -453,6 +459,7 @@ const fieldsOf37 = [
 
 const kindFeatures = [
   kinds('v1', ['Pod'], { subresource: 'resize', since: 32, gate: 'InPlacePodVerticalScaling' }),
+  kinds('storage.k8s.io/v1', ['CSINode'], { subresource: 'status', since: 37 }),
   kinds('networking.k8s.io/v1', ['ServiceCIDR', 'IPAddress'], {
     since: 33,
     gate: 'MultiCIDRServiceAllocator',

@@ -27,6 +27,7 @@ import { validateRequirement } from '../apimachinery/selectors/label-selector.ts
 import { fairnessKey, type UserInfo } from '../apimachinery/user-info.ts';
 import type { RestRequest } from './rest-request.ts';
 import type { RestDeps } from './rest-deps.ts';
+import type { Release } from '../releases/release.ts';
 
 const group = 'authorization.k8s.io';
 
@@ -40,7 +41,7 @@ export async function reviewAccess(
   const isSelf = plural === 'selfsubjectaccessreviews';
   const isLocal = plural === 'localsubjectaccessreviews';
   const errors = [
-    ...specErrors(spec, isSelf),
+    ...specErrors(spec, isSelf, deps.release),
     ...metadataErrors(metadata, isLocal),
     ...(isLocal ? localErrors(request, spec) : []),
   ];
@@ -71,17 +72,22 @@ function metadataErrors(metadata: JsonObject, isLocal: boolean): FieldError[] {
   return isEmpty ? [] : [invalid('metadata', metadata, why)];
 }
 
-function specErrors(spec: JsonObject, isSelf: boolean): FieldError[] {
+function specErrors(spec: JsonObject, isSelf: boolean, release: Release): FieldError[] {
   const errors: FieldError[] = [];
   const { resourceAttributes: resource, nonResourceAttributes: path } = spec;
+  const exactlyOne = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
   if (isJsonObject(resource) && isJsonObject(path)) {
     const why = 'cannot be specified in combination with resourceAttributes';
-    errors.push(invalid('spec.nonResourceAttributes', formatNonResource(path), why));
+    errors.push(
+      release.hasRule(37)
+        ? invalid('spec', formatNonResource(path), exactlyOne)
+        : invalid('spec.nonResourceAttributes', formatNonResource(path), why),
+    );
   }
-  if (!isJsonObject(resource) && !isJsonObject(path)) {
-    const why = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
-    errors.push(invalid('spec.resourceAttributes', null, why));
-  }
+  if (!isJsonObject(resource) && !isJsonObject(path))
+    errors.push(
+      invalid(release.hasRule(37) ? 'spec' : 'spec.resourceAttributes', null, exactlyOne),
+    );
   if (!isSelf && getString(spec, 'user') === '' && getStrings(spec, 'groups').length === 0)
     errors.push(invalid('spec.user', '', 'at least one of user or group must be specified'));
   const count = countGroupsAndExtras(spec);

@@ -46,6 +46,6 @@ export function ownableFields({
   if (subresource === 'approval') return { subresource, ignoreFields: specAndCertificate };
   if (subresource !== 'status') return { subresource };
   return deps.types.isBuiltIn(resource.schema)
-    ? { subresource, ignoreFields: fieldsIgnoredByStatus(resource.plural) }
+    ? { subresource, ignoreFields: fieldsIgnoredByStatus(resource.plural, deps.release) }
     : { subresource, onlyFields: statusOnly };
 }

@@ -3,6 +3,7 @@
 import type { KubeObject, OwnerReference } from '../apimachinery/kube-object.ts';
 import type { MetaRules } from '../apimachinery/validation/object-meta.ts';
 import type { MetadataWrite, Resource } from '../kinds/resource.ts';
+import { defaultRelease, type Release } from '../releases/release.ts';
 
 const checksNameFormat = ({ strategy, isCustom }: Resource, write: MetadataWrite): boolean =>
   isCustom === true || (strategy.checksNameOn?.includes(write) ?? write !== 'status');
@@ -10,13 +11,18 @@ const checksNameFormat = ({ strategy, isCustom }: Resource, write: MetadataWrite
 const checksFinalizerNames = ({ strategy, isCustom }: Resource, write: MetadataWrite): boolean =>
   isCustom !== true && (strategy.checksFinalizerNamesOn?.includes(write) ?? true);
 
-export const metadataRules = (resource: Resource, write: MetadataWrite): MetaRules => ({
+export const metadataRules = (
+  resource: Resource,
+  write: MetadataWrite,
+  release: Release = defaultRelease,
+): MetaRules => ({
   namespaced: resource.scope === 'Namespaced',
   nameKind: checksNameFormat(resource, write)
     ? (resource.strategy.nameFormat ?? 'dns-subdomain')
     : 'path-segment',
   field: 'metadata',
   anyFinalizer: !checksFinalizerNames(resource, write),
+  indexesOwners: release.hasRule(37),
 });
 
 /** Removes the owner references that equal an earlier one, with a warning. */

@@ -1,6 +1,7 @@
 // The fields that /status of a built-in kind neither writes nor owns, so that applying a whole
 // object there does not take ownership of its spec.
 import { ownValue } from '../apimachinery/json/json.ts';
+import { defaultRelease, type Release } from '../releases/release.ts';
 
 const metadataFields = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const;
 type MetadataField = (typeof metadataFields)[number];
@@ -10,10 +11,14 @@ const preservedMetadata: Readonly<Record<string, readonly MetadataField[]>> = {
   deployments: ['labels'],
   pods: ['ownerReferences'],
   apiservices: metadataFields,
+  csinodes: metadataFields,
+  devicetaintrules: metadataFields,
   flowschemas: metadataFields,
+  podcertificaterequests: metadataFields,
   prioritylevelconfigurations: metadataFields,
   resourceclaims: metadataFields,
   servicecidrs: metadataFields,
+  storageversionmigrations: metadataFields,
   validatingadmissionpolicies: metadataFields,
   volumeattachments: metadataFields,
 };
@@ -34,13 +39,17 @@ const unowned = new Map<string, readonly string[]>([
   ['pods', ['spec', 'metadata.ownerReferences', 'metadata.deletionTimestamp']],
   ['certificatesigningrequests', ['spec', 'status.conditions']],
   ['customresourcedefinitions', specAndMetadata],
-  // As in kube-apiserver, an apply owns a claim's metadata even though it cannot change it.
-  ['resourceclaims', specOnly],
 ]);
 
 /** Returns dotted paths. The same array instance is returned for each call with a resource. */
-export const fieldsIgnoredByStatus = (plural: string): readonly string[] =>
-  unowned.get(plural) ?? specOnly;
+export function fieldsIgnoredByStatus(
+  plural: string,
+  release: Release = defaultRelease,
+): readonly string[] {
+  // Before 1.35, an apply owns a claim's metadata even though it cannot change it.
+  if (plural === 'resourceclaims' && !release.hasRule(35)) return specOnly;
+  return unowned.get(plural) ?? specOnly;
+}
 
 /** The metadata that no subresource of a built-in kind resets. Validation rejects most changes. */
 export const identityFields = [

@@ -23,7 +23,7 @@ interface Updated {
 }
 
 export function structuralErrors(
-  deps: Pick<RestDeps, 'types' | 'validator'>,
+  deps: Pick<RestDeps, 'release' | 'types' | 'validator'>,
   resource: Resource,
   object: KubeObject,
   update?: Updated,
@@ -31,7 +31,10 @@ export function structuralErrors(
   rejectWrongKind(resource, object);
   const isStatus = update?.subresource === 'status';
   const write = update === undefined ? 'create' : isStatus ? 'status' : 'update';
-  const metadataErrors = validateObjectMeta(object.metadata, metadataRules(resource, write));
+  const metadataErrors = validateObjectMeta(
+    object.metadata,
+    metadataRules(resource, write, deps.release),
+  );
   return metadataErrors.concat(
     isStatus
       ? deps.validator.validateStatus(object, resource.schema, update.old)

@@ -11,10 +11,20 @@ import {
 import { quantityError, trimQuantity } from '../apimachinery/quantity.ts';
 import { timeError } from '../apimachinery/time.ts';
 import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.ts';
+import { defaultRelease, type Release } from '../releases/release.ts';
+import { withEmbeddedStructs } from './go-types.ts';
+
+/** The decoder of Kubernetes 1.35 and later puts the embedded structs into a field's path. */
+const goFieldName = (struct: string, field: string, release: Release): string =>
+  release.hasRule(35) ? withEmbeddedStructs(struct, field) : field;
 
 /** Returns the error message, or undefined if the value fits the type. */
-export function findDecodeError(value: Json, type: Type): string | undefined {
-  const walk = new DecodeWalk();
+export function findDecodeError(
+  value: Json,
+  type: Type,
+  release: Release = defaultRelease,
+): string | undefined {
+  const walk = new DecodeWalk(release);
   walk.check(value, type);
   return walk.fatalError ?? walk.firstError;
 }
@@ -27,13 +37,17 @@ export function findFieldDecodeError(
 ): string | undefined {
   const field = map?.fields.get(name);
   if (field === undefined) return undefined;
-  const walk = new DecodeWalk();
+  const walk = new DecodeWalk(defaultRelease);
   walk.checkField(object[name], name, field.type, goType);
   return walk.fatalError ?? walk.firstError;
 }
 
 /** Go's decoder rejects `45.0` in an integer field. Returns its message, or undefined. */
-export function findWholeFloatError({ path, literal }: WholeFloat, root: Type): string | undefined {
+export function findWholeFloatError(
+  { path, literal }: WholeFloat,
+  root: Type,
+  release: Release,
+): string | undefined {
   let type: Type | undefined = root;
   let struct = '';
   const fields: string[] = [];
@@ -43,7 +57,7 @@ export function findWholeFloatError({ path, literal }: WholeFloat, root: Type): 
     if (typeof step === 'number') type = parent.list?.item;
     else if (parent.map?.isStruct === true) {
       struct = parent.goType.slice(parent.goType.lastIndexOf('.') + 1);
-      fields.push(step);
+      fields.push(goFieldName(parent.goType, step, release));
       type = parent.map.fields.get(step)?.type;
     } else type = parent.map?.valueType;
     if (type === undefined) return undefined;
@@ -73,6 +87,11 @@ class DecodeWalk {
   readonly #path: string[] = [];
   /** The Go name of the struct being decoded, such as `v1.PodSpec`. */
   #struct = '';
+  readonly #release: Release;
+
+  constructor(release: Release) {
+    this.#release = release;
+  }
 
   check(value: Json | undefined, type: Type): void {
     if (value === null || value === undefined || this.fatalError !== undefined) return;
@@ -93,7 +112,7 @@ class DecodeWalk {
   /** Decodes a union type. Go uses a nested decoder for it, so errors omit the inner path. */
   #checkUnion(value: Json, type: Type, goType: string): void {
     if (isJsonObject(value)) {
-      const inner = new DecodeWalk();
+      const inner = new DecodeWalk(this.#release);
       inner.check(value, type);
       this.fatalError = inner.fatalError;
       if (inner.mismatch !== undefined)
@@ -113,7 +132,7 @@ class DecodeWalk {
 
   checkField(value: Json | undefined, name: string, type: Type, struct: string): void {
     this.#struct = struct;
-    this.#path.push(name);
+    this.#path.push(goFieldName(struct, name, this.#release));
     this.check(value, type);
     this.#path.pop();
   }

@@ -1,4 +1,4 @@
-// The names Go's API types give to some of their strings, needed only to word decode errors exactly
+// The names of Go's string types and embedded structs, needed only to word decode errors exactly
 // (`cannot unmarshal number into Go struct field ServiceSpec.spec.type of type v1.ServiceType`).
 
 const stringTypeByField: Readonly<Record<string, string>> = {
@@ -9,6 +9,7 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.CSIDriverSpec.volumeLifecycleModes': 'v1.VolumeLifecycleMode',
   'v1.Capabilities.add': 'v1.Capability',
   'v1.Capabilities.drop': 'v1.Capability',
+  'v1.CertificateSigningRequestCondition.status': 'v1.ConditionStatus',
   'v1.CertificateSigningRequestCondition.type': 'v1.RequestConditionType',
   'v1.Condition.status': 'v1.ConditionStatus',
   'v1.ConfigMapNodeConfigSource.uid': 'types.UID',
@@ -18,7 +19,6 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.ContainerPort.protocol': 'v1.Protocol',
   'v1.ContainerResizePolicy.resourceName': 'v1.ResourceName',
   'v1.ContainerResizePolicy.restartPolicy': 'v1.ResourceResizeRestartPolicy',
-  'v1.ContainerResourceMetricSource.name': 'v1.ResourceName',
   'v1.ContainerRestartRule.action': 'v1.ContainerRestartRuleAction',
   'v1.ContainerRestartRuleOnExitCodes.operator': 'v1.ContainerRestartRuleOnExitCodesOperator',
   'v1.CronJobSpec.concurrencyPolicy': 'v1.ConcurrencyPolicy',
@@ -29,10 +29,12 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.DaemonSetCondition.status': 'v1.ConditionStatus',
   'v1.DaemonSetCondition.type': 'v1.DaemonSetConditionType',
   'v1.DeploymentCondition.status': 'v1.ConditionStatus',
+  'v1.DeploymentCondition.type': 'v1.DeploymentConditionType',
   'v1.DeploymentStrategy.type': 'v1.DeploymentStrategyType',
   'v1.DeviceAllocationConfiguration.source': 'v1.AllocationConfigSource',
   'v1.DeviceConstraint.distinctAttribute': 'v1.FullyQualifiedName',
   'v1.DeviceConstraint.matchAttribute': 'v1.FullyQualifiedName',
+  'v1.DeviceRequestAllocationResult.shareID': 'types.UID',
   'v1.DeviceSubRequest.allocationMode': 'v1.DeviceAllocationMode',
   'v1.EmptyDirVolumeSource.medium': 'v1.StorageMedium',
   'v1.EphemeralContainer.restartPolicy': 'v1.ContainerRestartPolicy',
@@ -59,7 +61,9 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.NamespaceSpec.finalizers': 'v1.FinalizerName',
   'v1.NamespaceStatus.phase': 'v1.NamespacePhase',
   'v1.NetworkPolicySpec.policyTypes': 'v1.PolicyType',
+  'v1.NodeAddress.type': 'v1.NodeAddressType',
   'v1.NodeCondition.status': 'v1.ConditionStatus',
+  'v1.NodeCondition.type': 'v1.NodeConditionType',
   'v1.NodeStatus.volumesInUse': 'v1.UniqueVolumeName',
   'v1.ObjectMeta.uid': 'types.UID',
   'v1.ObjectReference.uid': 'types.UID',
@@ -72,6 +76,10 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.PersistentVolumeSpec.accessModes': 'v1.PersistentVolumeAccessMode',
   'v1.PersistentVolumeSpec.persistentVolumeReclaimPolicy': 'v1.PersistentVolumeReclaimPolicy',
   'v1.PersistentVolumeSpec.volumeMode': 'v1.PersistentVolumeMode',
+  'v1.PodCertificateRequestSpec.nodeName': 'types.NodeName',
+  'v1.PodCertificateRequestSpec.nodeUID': 'types.UID',
+  'v1.PodCertificateRequestSpec.podUID': 'types.UID',
+  'v1.PodCertificateRequestSpec.serviceAccountUID': 'types.UID',
   'v1.PodCondition.status': 'v1.ConditionStatus',
   'v1.PodCondition.type': 'v1.PodConditionType',
   'v1.PodFailurePolicyOnPodConditionsPattern.status': 'v1.ConditionStatus',
@@ -88,11 +96,13 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.PriorityLevelConfigurationCondition.status': 'v1.ConditionStatus',
   'v1.PriorityLevelConfigurationCondition.type': 'v1.PriorityLevelConfigurationConditionType',
   'v1.PriorityLevelConfigurationSpec.type': 'v1.PriorityLevelEnablement',
+  'v1.ReplicaSetCondition.status': 'v1.ConditionStatus',
   'v1.ReplicaSetCondition.type': 'v1.ReplicaSetConditionType',
   'v1.ReplicationControllerCondition.status': 'v1.ConditionStatus',
+  'v1.ReplicationControllerCondition.type': 'v1.ReplicationControllerConditionType',
+  'v1.ResourceClaimConsumerReference.uid': 'types.UID',
   'v1.ResourceHealth.health': 'v1.ResourceHealthStatus',
   'v1.ResourceHealth.resourceID': 'v1.ResourceID',
-  'v1.ResourceMetricSource.name': 'v1.ResourceName',
   'v1.ResourceStatus.name': 'v1.ResourceName',
   'v1.RuleWithOperations.scope': 'v1.ScopeType',
   'v1.Secret.type': 'v1.SecretType',
@@ -103,6 +113,7 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.ServiceSpec.ipFamilyPolicy': 'v1.IPFamilyPolicy',
   'v1.ServiceSpec.sessionAffinity': 'v1.ServiceAffinity',
   'v1.ServiceSpec.type': 'v1.ServiceType',
+  'v1.StatefulSetCondition.status': 'v1.ConditionStatus',
   'v1.StatefulSetCondition.type': 'v1.StatefulSetConditionType',
   'v1.StatefulSetPersistentVolumeClaimRetentionPolicy.whenDeleted':
     'v1.PersistentVolumeClaimRetentionPolicyType',
@@ -118,6 +129,8 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.Validation.reason': 'v1.StatusReason',
   'v1.VolumeMount.recursiveReadOnly': 'v1.RecursiveReadOnlyMode',
   'v1.VolumeMountStatus.recursiveReadOnly': 'v1.RecursiveReadOnlyMode',
+  'v2.ContainerResourceMetricSource.name': 'v1.ResourceName',
+  'v2.ContainerResourceMetricStatus.name': 'v1.ResourceName',
   'v2.HPAScalingPolicy.type': 'v2.HPAScalingPolicyType',
   'v2.HPAScalingRules.selectPolicy': 'v2.ScalingPolicySelect',
   'v2.HorizontalPodAutoscalerCondition.status': 'v1.ConditionStatus',
@@ -125,7 +138,44 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v2.MetricSpec.type': 'v2.MetricSourceType',
   'v2.MetricStatus.type': 'v2.MetricSourceType',
   'v2.MetricTarget.type': 'v2.MetricTargetType',
+  'v2.ResourceMetricSource.name': 'v1.ResourceName',
+  'v2.ResourceMetricStatus.name': 'v1.ResourceName',
 };
 
 /** `goPath` is the struct's Go type and the JSON field name: `v1.PodSpec.restartPolicy`. */
 export const goStringType = (goPath: string): string => stringTypeByField[goPath] ?? 'string';
+
+const rule = /^(apiGroups|apiVersions|resources|scope)$/;
+const reference = { LocalObjectReference: /^name$/ };
+const deviceConfiguration = { DeviceConfiguration: /^opaque$/ };
+
+/** For each struct, those that it embeds, the outermost first, with a pattern for their fields. */
+const embeddedStructs: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
+  'v1.ConfigMapEnvSource': reference,
+  'v1.ConfigMapKeySelector': reference,
+  'v1.ConfigMapProjection': reference,
+  'v1.ConfigMapVolumeSource': reference,
+  'v1.DeviceAllocationConfiguration': deviceConfiguration,
+  'v1.DeviceClaimConfiguration': deviceConfiguration,
+  'v1.DeviceClassConfiguration': deviceConfiguration,
+  'v1.EphemeralContainer': { EphemeralContainerCommon: /^(?!targetContainerName$)/ },
+  'v1.IngressRule': { IngressRuleValue: /^http$/ },
+  'v1.NamedRuleWithOperations': { RuleWithOperations: /^(?!resourceNames$)/, Rule: rule },
+  'v1.PersistentVolumeClaim': { TypeMeta: /^(apiVersion|kind)$/ },
+  'v1.PersistentVolumeSpec': {
+    PersistentVolumeSource: /^(?!access|capacity|claim|mount|node|persistent|storageClass|volume)/,
+  },
+  'v1.Probe': { ProbeHandler: /^(exec|grpc|httpGet|tcpSocket)$/ },
+  'v1.RuleWithOperations': { Rule: rule },
+  'v1.SecretEnvSource': reference,
+  'v1.SecretKeySelector': reference,
+  'v1.SecretProjection': reference,
+  'v1.Volume': { VolumeSource: /^(?!name$)/ },
+};
+
+/** Returns a field's name after those of the embedded structs that have it: `ProbeHandler.exec`. */
+export function withEmbeddedStructs(goType: string, field: string): string {
+  const structs = Object.entries(embeddedStructs[goType] ?? {});
+  const names = structs.filter(([, fields]) => fields.test(field)).map(([name]) => name);
+  return [...names, field].join('.');
+}

@@ -52,6 +52,7 @@ const notEnforced: ReadonlySet<string> = new Set([
   'PodCertificateRequestSpec.serviceAccountUID',
   'PriorityLevelConfigurationSpec.type',
   'Device.name',
+  'DeviceTaint.key',
   'ResourcePool.generation',
   'ResourcePool.resourceSliceCount',
   'RoleRef.kind',

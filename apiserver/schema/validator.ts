@@ -35,7 +35,7 @@ export class Validator {
     let problem = this.#decodeProblem(object, schemaName);
     for (const float of wholeFloats) {
       if (this.#types.isBuiltIn(schemaName))
-        problem ??= findWholeFloatError(float, typeOf(schemaName, this.#types));
+        problem ??= findWholeFloatError(float, typeOf(schemaName, this.#types), this.#release);
     }
     if (problem === undefined) return undefined;
     const { apiVersion } = object;
@@ -78,7 +78,7 @@ export class Validator {
   /** In a custom resource, only its own and embedded metadata have Go types to decode. */
   #decodeProblem(object: JsonObject, schemaName: SchemaName): string | undefined {
     const type = typeOf(schemaName, this.#types);
-    if (this.#types.isBuiltIn(schemaName)) return findDecodeError(object, type);
+    if (this.#types.isBuiltIn(schemaName)) return findDecodeError(object, type, this.#release);
     const problem = findFieldDecodeError(object, 'metadata', type);
     if (problem !== undefined) return problem;
     for (const embedded of embeddedResources(object, this.#types.get(schemaName))) {

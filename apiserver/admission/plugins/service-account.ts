@@ -26,6 +26,7 @@ import {
 import type { OfflinePlugin } from '../offline-plugin.ts';
 import { matchObject, admissionForbidden, unclassifiedError } from '../plugin-helpers.ts';
 import { andThen, type MaybePromise } from '../../../runtime/concurrency/maybe-promise.ts';
+import { validatePathSegment } from '../../apimachinery/validation/names.ts';
 
 export interface ServiceAccountPluginDeps {
   readonly clock: Clock;
@@ -69,7 +70,11 @@ function getServiceAccount(
         request.signal.throwIfAborted();
         return getServiceAccount(getEntry, deps, request, spec, waits + 1);
       });
-    const missing = `serviceaccount ${quote(name)} not found`;
+    const problems = validatePathSegment(name);
+    const missing =
+      problems.length === 0
+        ? `serviceaccount ${quote(name)} not found`
+        : `invalid resource name ${quote(name)}: [${problems.join(' ')}]`;
     throw admissionForbidden(request, `error looking up service account ${path}: ${missing}`);
   });
 }

@@ -125,6 +125,11 @@ export const adviseSubdomain = (value: string): ErrorNotes =>
   adviseDnsName(value, 253, 'digits, "-" and "."', letterOrDigitAtEnds);
 validateDns1123Subdomain.advise = adviseSubdomain;
 
+/** A subdomain as declarative validation words it (the format `k8s-long-name`). */
+export const validateLongName: NameCheck = (value) =>
+  checkFormat(value, subdomainShape, 253, 'bytes');
+validateLongName.advise = adviseSubdomain;
+
 /** For DNS search paths and the like, where `_` is tolerated. */
 export const validateDns1123SubdomainWithUnderscore: NameCheck = (value) =>
   checkFormat(value, underscoreSubdomainShape, 253);
@@ -343,10 +348,16 @@ export function validateHttpPath(value: string): string[] {
   return errors;
 }
 
-export type NameKind = 'dns-subdomain' | 'dns-label' | 'dns1035-label' | 'path-segment';
+export type NameKind =
+  | 'dns-subdomain'
+  | 'long-name'
+  | 'dns-label'
+  | 'dns1035-label'
+  | 'path-segment';
 
 const nameKinds: Readonly<Record<NameKind, NameCheck>> = {
   'dns-subdomain': validateDns1123Subdomain,
+  'long-name': validateLongName,
   'dns-label': validateDns1123Label,
   'dns1035-label': validateDns1035Label,
   'path-segment': validatePathSegment,
@@ -358,7 +369,8 @@ export const adviseName = (value: string, kind: NameKind): ErrorNotes | undefine
 /** Checks an object's name, or a generateName (`isPrefix`), which may end in a dash. */
 export function checkName(value: string, kind: NameKind, isPrefix = false): readonly string[] {
   if (!isPrefix) return nameKinds[kind](value);
-  if (kind === 'path-segment') return validatePathSegmentPrefix(value);
+  // Declarative validation checks only the name that is generated from a prefix.
+  if (kind === 'path-segment' || kind === 'long-name') return validatePathSegmentPrefix(value);
   // A suffix will follow the dash. As in upstream, one letter replaces the last two characters.
   const masked = value.length > 1 && value.endsWith('-') ? `${value.slice(0, -2)}a` : value;
   return nameKinds[kind](masked);

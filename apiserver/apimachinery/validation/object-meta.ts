@@ -26,6 +26,8 @@ export interface MetaRules {
   readonly field: string;
   /** Custom resources may have finalizers without a domain. */
   readonly anyFinalizer?: boolean;
+  /** Reports an owner reference under its index, and in the words of Kubernetes 1.37. */
+  readonly indexesOwners?: boolean;
 }
 
 export const maxAnnotationBytes = 256 * 1024;
@@ -40,7 +42,7 @@ export function validateObjectMeta(meta: ObjectMeta, rules: MetaRules): FieldErr
     errors.push(invalid(`${field}.generation`, generation, 'must be greater than or equal to 0'));
   if (labels) errors.push(...validateLabels(labels, `${field}.labels`));
   if (annotations) errors.push(...validateAnnotations(annotations, `${field}.annotations`));
-  if (ownerReferences) errors.push(...validateOwners(ownerReferences, `${field}.ownerReferences`));
+  if (ownerReferences) errors.push(...validateOwners(ownerReferences, rules));
   if (finalizers)
     errors.push(
       ...validateFinalizers(finalizers, `${field}.finalizers`, rules.anyFinalizer === true),
@@ -120,28 +122,47 @@ export function validateAnnotationNames(
 }
 
 /** Also reports missing fields, which schema validation leaves to this function. */
-function validateOwners(owners: Partial<OwnerReference>[], field: string): FieldError[] {
+function validateOwner(
+  owner: Partial<OwnerReference>,
+  index: number,
+  rules: MetaRules,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  const list = `${rules.field}.ownerReferences`;
+  const item = `${list}[${index}]`;
+  const isIndexed = rules.indexesOwners === true;
+  const { apiVersion = '', kind = '' } = owner;
+  const { group, version } = parseApiVersion(apiVersion);
+  if (version === '' || version.includes('/')) {
+    const manifestField = `${item}.apiVersion`;
+    if (!isIndexed)
+      errors.push(
+        invalid(`${list}.apiVersion`, apiVersion, 'version must not be empty', { manifestField }),
+      );
+    else if (apiVersion === '') errors.push(required(manifestField, 'must not be empty'));
+    else errors.push(invalid(manifestField, apiVersion, 'must be <group>/<version> or <version>'));
+  }
+  for (const part of ['kind', 'name', 'uid']) {
+    if ((owner[part] ?? '') !== '') continue;
+    const manifestField = `${item}.${part}`;
+    if (isIndexed) errors.push(required(manifestField, 'must not be empty'));
+    else errors.push(invalid(`${list}.${part}`, '', 'must not be empty', { manifestField }));
+  }
+  if (kind === 'Event' && group === '' && version === 'v1')
+    errors.push(
+      invalid(isIndexed ? item : list, owner, '/v1, Kind=Event is disallowed from being an owner'),
+    );
+  return errors;
+}
+
+function validateOwners(owners: Partial<OwnerReference>[], rules: MetaRules): FieldError[] {
+  const field = `${rules.field}.ownerReferences`;
   const errors: FieldError[] = [];
   let controller: string | undefined;
   for (const [index, owner] of owners.entries()) {
     if (errors.length >= maxFieldErrors) break;
-    const { apiVersion = '', kind = '', name = '' } = owner;
-    const { group, version } = parseApiVersion(apiVersion);
-    if (version === '' || version.includes('/'))
-      errors.push(
-        invalid(`${field}.apiVersion`, apiVersion, 'version must not be empty', {
-          manifestField: `${field}[${index}].apiVersion`,
-        }),
-      );
-    for (const part of ['kind', 'name', 'uid'])
-      if ((owner[part] ?? '') === '')
-        errors.push(
-          invalid(`${field}.${part}`, '', 'must not be empty', {
-            manifestField: `${field}[${index}].${part}`,
-          }),
-        );
-    if (kind === 'Event' && group === '' && version === 'v1')
-      errors.push(invalid(field, owner, '/v1, Kind=Event is disallowed from being an owner'));
+    errors.push(...validateOwner(owner, index, rules));
+    const { name = '' } = owner;
     if (owner.controller !== true) continue;
     if (controller !== undefined) {
       const detail = `Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`;

@@ -37,6 +37,7 @@ import {
   isEmpty,
   isSet,
   getString,
+  getStrings,
 } from '../../apimachinery/field-accessors.ts';
 import { metaConditions } from '../validation/meta-conditions.ts';
 import { withStatus } from '../validation/status.ts';
@@ -189,10 +190,27 @@ const checkMutations: ObjectValidator = (spec, ctx) => {
       else ctx.unsupported('patchType', type, Object.keys(patchTypes));
       return;
     }
-    if (scalarAt(mutation, field, 'expression').trim() === '')
-      ctx.required(`${field}.expression`, 'expression is not specified');
+    if (!isSet(mutation, field)) ctx.required(field, `must be specified when patchType is ${type}`);
+    else if (scalarAt(mutation, field, 'expression').trim() === '')
+      ctx.required(`${field}.expression`);
+    for (const other of Object.values(patchTypes))
+      if (other !== field && isSet(mutation, other))
+        ctx.invalid(other, `{${other}}`, `must not be specified when patchType is ${type}`);
   });
 };
+
+/** A deletion cannot be mutated. kube-apiserver leaves both indexes out of the error's path. */
+const mutableOperations = objectValidator((match, ctx) => {
+  for (const rule of getObjects(match, 'resourceRules'))
+    for (const operation of getStrings(rule, 'operations'))
+      ctx.check('resourceRules.operations', operation, oneOf('*', 'CONNECT', 'CREATE', 'UPDATE'));
+});
+
+const mutatingPolicySpec = objectValidator(
+  policyFields,
+  { matchConstraints: mutableOperations, reinvocationPolicy: mustBeNonEmpty() },
+  checkMutations,
+);
 
 const commonDefaults = { failurePolicy: 'Fail', matchConstraints: matchDefaults };
 
@@ -200,16 +218,16 @@ export const mutatingAdmissionPolicy: Kind = {
   ...policyKindBase('Mutations'),
   validateCel: mutatingPolicyErrors,
 
-  applyDefaults: defaults({
-    spec: defaultObject({ ...commonDefaults, reinvocationPolicy: 'Never' }),
-  }),
-  validate: createValidator({ spec: evenIfUnset(objectValidator(policyFields, checkMutations)) }),
+  applyDefaults: defaults({ spec: defaultObject(commonDefaults) }),
+  validate: createValidator({ spec: evenIfUnset(mutatingPolicySpec) }),
 };
 
 export const mutatingAdmissionPolicyBinding: Kind = {
   ...bindingKindBase,
 
-  validate: createValidator({ spec: evenIfUnset(bindingFields) }),
+  validate: createValidator({
+    spec: evenIfUnset([bindingFields, { matchResources: mutableOperations }]),
+  }),
 };
 
 /** Rejects a JSONPath whose first character cannot start an expression. */

@@ -84,8 +84,10 @@ const auditAnnotationExpressions = (
   }));
 
 const mutationExpressions = (spec: JsonObject, expressions: PolicyExpressions): ExpressionField[] =>
-  getObjects(spec, 'mutations').map((mutation, index) => {
-    const isPatch = getString(mutation, 'patchType') === 'JSONPatch';
+  getObjects(spec, 'mutations').flatMap((mutation, index): ExpressionField | [] => {
+    const patchType = getString(mutation, 'patchType');
+    const isPatch = patchType === 'JSONPatch';
+    if (!isPatch && patchType !== 'ApplyConfiguration') return [];
     const field = isPatch ? 'jsonPatch' : 'applyConfiguration';
     return {
       path: `spec.mutations[${index}].${field}.expression`,

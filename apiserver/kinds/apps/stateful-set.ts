@@ -31,6 +31,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
   fromRelease,
+  immutableFields,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -172,8 +173,23 @@ const normalizePvcTemplates = (spec: JsonObject): JsonObject => ({
   }),
 });
 
+const checkImmutableFields = immutableFields(
+  'spec.selector',
+  'spec.volumeClaimTemplates',
+  'spec.serviceName',
+  'spec.podManagementPolicy',
+);
+
 const checkUpdate: ObjectValidator<KubeObject> = (object, ctx) => {
   const oldSpec = getObject(ctx.old, 'spec') ?? {};
+  if (ctx.release.hasRule(37)) {
+    const spec = normalizePvcTemplates(getObject(object, 'spec') ?? {});
+    checkImmutableFields(
+      { spec },
+      ctx.withScope({ ...ctx.old, spec: normalizePvcTemplates(oldSpec) }),
+    );
+    return;
+  }
   const mutable = mutableFields.filter(
     (field) => field !== 'revisionHistoryLimit' || ctx.release.hasRule(33),
   );

@@ -276,7 +276,11 @@ export const horizontalPodAutoscaler: Kind = {
   validateUpdate: validateUpdateAsV2(createUpdateValidator(checkChangedTargetHasGroup)),
   validateStatusUpdate: validateUpdateAsV2(
     createStatusValidator({
-      status: { currentReplicas: notNegative, desiredReplicas: notNegative },
+      status: {
+        conditions: eachItem({ observedGeneration: notNegative }),
+        currentReplicas: notNegative,
+        desiredReplicas: notNegative,
+      },
     }),
   ),
   checksNameOn: ['create'],

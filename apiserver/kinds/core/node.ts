@@ -146,8 +146,12 @@ const validateUpdate = createUpdateValidator((node, ctx) => {
   )
     ctx.forbidden('spec.podCIDRs', immutableMessage('podCIDR'));
   const provider = getString(oldSpec, 'providerID');
-  if (provider !== '' && provider !== getString(spec, 'providerID'))
-    ctx.forbidden('spec.providerID', immutableMessage('providerID'));
+  if (provider !== '' && provider !== getString(spec, 'providerID')) {
+    const change = getString(spec, 'providerID') === '' ? 'cleared' : 'modified';
+    if (ctx.release.hasRule(37))
+      ctx.invalid('spec.providerID', null, `field cannot be ${change} once set`);
+    else ctx.forbidden('spec.providerID', immutableMessage('providerID'));
+  }
   if (getString(spec, 'externalID') !== getString(oldSpec, 'externalID'))
     ctx.forbidden('spec.externalID', 'may not be updated');
   ctx.check('status.addresses', getObject(node, 'status')?.['addresses'], addresses);

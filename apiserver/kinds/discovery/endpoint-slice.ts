@@ -10,13 +10,14 @@ import {
   type FieldValidator,
   objectValidator,
   ifSet,
-  immutable,
   stopAtFirstError,
   eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   unique,
   reportWithoutIndex,
+  declaredImmutable,
+  createUpdateValidator,
 } from '../validation/validators.ts';
 import {
   getObjects,
@@ -162,6 +163,6 @@ export const endpointSlice: Kind = {
     slice['addressType'] === 'FQDN'
       ? ['spec.addressType: FQDN endpoints are deprecated']
       : addressWarnings(slice, release),
-  validateUpdate: immutable('addressType'),
+  validateUpdate: createUpdateValidator(declaredImmutable('addressType')),
   ratchets: [untouched(/^(endpoints)\b/)],
 };

@@ -1,7 +1,7 @@
 // Validators shared by the Dynamic Resource Allocation (DRA) kinds: attribute and capacity names,
-// pool names and binding conditions.
+// pool names, tolerations and binding conditions.
 import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
-import { validateCIdentifier } from '../../apimachinery/validation/names.ts';
+import { validateCIdentifier, validateLongName } from '../../apimachinery/validation/names.ts';
 import {
   allOf,
   type FieldValidator,
@@ -10,6 +10,10 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
+  eachKey,
+  fromRelease,
+  ifNonEmpty,
+  reportLevelsUp,
 } from '../validation/validators.ts';
 import { isEmpty, getStrings } from '../../apimachinery/field-accessors.ts';
 import {
@@ -19,7 +23,12 @@ import {
   maxItems,
   qualifiedName,
   subdomain,
+  alwaysInvalid,
+  labelValue,
+  oneOf,
+  stringWhere,
 } from '../validation/value-validators.ts';
+import { dependingOn } from '../validation/union-validators.ts';
 
 const shortName = allOf(maxBytes(32), stringFormat(validateCIdentifier));
 
@@ -29,19 +38,78 @@ const shortName = allOf(maxBytes(32), stringFormat(validateCIdentifier));
  */
 export const deviceAttributeName: FieldValidator = (value, ctx) => {
   const fullName = stringOrEmpty(value);
-  if (fullName === '') {
+  if (fullName === '' && !ctx.release.hasRule(35)) {
     ctx.required('', 'name required');
     return;
   }
-  const segments = fullName.split('/');
-  const [name = '', domain] = segments.reverse();
-  if (domain === '') ctx.required('', 'the domain must not be empty');
+  const [name = '', domain, ...others] = fullName.split('/').reverse();
+  // kube-apiserver does not validate a name with more than one slash.
+  if (others.length > 0) return;
+  const rejectEmpty = (part: string): void => {
+    const detail = `the ${part} must not be empty`;
+    if (ctx.release.hasRule(35)) ctx.invalid('', '', detail);
+    else ctx.required('', detail);
+  };
+  if (domain === '') rejectEmpty('domain');
   // The domain has the format of a CSI driver name and is case-insensitive.
   else if (domain !== undefined) csiDriverName(domain, ctx);
-  if (name === '') ctx.required('', 'the name must not be empty');
-  // kube-apiserver does not validate the name if there is more than one slash.
-  else if (segments.length <= 2) shortName(name, ctx);
+  if (name === '' && domain !== undefined) rejectEmpty('name');
+  else shortName(name, ctx);
 };
+
+const needsDomain = (detail: string): FieldValidator =>
+  stringWhere((name) => name.includes('/'), detail);
+const hasDomain = needsDomain(
+  'a fully qualified name must be a domain and a name separated by a slash',
+);
+
+/** From 1.37 on, the domain must be in lower case. */
+const lowerCaseAttributeName: FieldValidator = (value, ctx) => {
+  const [name = '', domain, ...others] = stringOrEmpty(value).split('/').reverse();
+  if (others.length > 0) return;
+  if (domain === '') ctx.invalid('', '', 'prefix must not be empty');
+  else if (domain !== undefined) {
+    maxBytes(63)(domain, ctx);
+    for (const detail of validateLongName(domain)) ctx.invalid('', domain, `prefix: ${detail}`);
+  }
+  if (name === '' && domain !== undefined) ctx.invalid('', '', 'name must not be empty');
+  else shortName(name, ctx);
+};
+
+/** A constraint can span several drivers, so its attribute name must include a domain. */
+export const constraintAttributeName = fromRelease(
+  37,
+  [lowerCaseAttributeName, hasDomain],
+  fromRelease(
+    35,
+    [deviceAttributeName, hasDomain],
+    [ifNonEmpty(needsDomain('must include a domain')), deviceAttributeName],
+  ),
+);
+
+/** Validates the field that identifies a list item. From 1.35 on, the error names the item. */
+export const uniqueKey = fromRelease(35, reportLevelsUp(1, unique), unique);
+
+/** Validates the keys of a map. From 1.36 on, an error names the map instead of the entry. */
+export const mapKeys = (key: FieldValidator): FieldValidator =>
+  fromRelease(36, eachKey(reportLevelsUp(1, key)), eachKey(key));
+
+const tolerationEffect = fromRelease(
+  35,
+  oneOf('NoExecute', 'NoSchedule', 'None'),
+  oneOf('NoExecute', 'NoSchedule'),
+);
+
+export const deviceTolerations = eachItem(
+  objectValidator(
+    { key: ifNonEmpty(qualifiedName), effect: ifNonEmpty(tolerationEffect) },
+    dependingOn('operator', {
+      Exists: { value: ifNonEmpty(alwaysInvalid('must be empty for operator `Exists`')) },
+      Equal: { value: labelValue },
+      otherwise: { operator: oneOf('Equal', 'Exists') },
+    }),
+  ),
+);
 
 /**
  * A pool name consists of DNS subdomains separated by slashes, so that a driver can prefix it with

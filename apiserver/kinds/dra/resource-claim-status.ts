@@ -7,7 +7,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.ts';
-import { bindingConditions, poolName } from './device-attributes.ts';
+import { bindingConditions, poolName, deviceTolerations, uniqueKey } from './device-attributes.ts';
 import { nodeSelector } from '../core/pod/node-selector.ts';
 import {
   createUpdateValidator,
@@ -22,6 +22,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
+  fromRelease,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -76,13 +77,17 @@ export const requestNameRefs = (requestNames: ReadonlySet<string>): FieldValidat
   });
 };
 
-const mustBeObject: FieldValidator = (value, ctx) => {
-  if (!isJsonObject(value)) ctx.invalid('', '<value omitted>', 'must be a valid JSON object');
+const maxOpaqueBytes = 10 * 1024;
+
+const opaqueObject: FieldValidator = (value, ctx) => {
+  if (Buffer.byteLength(stringifyJson(value ?? null)) > maxOpaqueBytes)
+    ctx.tooLong('', maxOpaqueBytes);
+  else if (!isJsonObject(value)) ctx.invalid('', '<value omitted>', 'must be a valid JSON object');
 };
 
 export const opaqueDeviceConfig = mustBeSet({
   driver: csiDriverName,
-  parameters: mustBeSet(mustBeObject),
+  parameters: mustBeSet(opaqueObject),
 });
 
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
@@ -109,6 +114,7 @@ function allocationValidator(requestNames: ReadonlySet<string>): FieldValidator 
   const result = allOf(
     { request: requestNameRef(requestNames), ...deviceIdFields },
     bindingConditions,
+    { tolerations: fromRelease(37, deviceTolerations) },
   );
   const source = mustBeNonEmpty(oneOf('FromClaim', 'FromClass'));
   const config = { source, requests: requestNameRefs(requestNames), opaque: opaqueDeviceConfig };
@@ -173,16 +179,10 @@ export function dropDeallocatedDeviceStatus(claim: KubeObject, old: KubeObject):
   else delete status['devices'];
 }
 
-const maxDataBytes = 10 * 1024;
-
 const deviceStatus = objectValidator({
   ...deviceIdFields,
   conditions: stopAtFirstError(maxItems(8), metaConditions),
-  data: ifSet((data, ctx) => {
-    if (Buffer.byteLength(stringifyJson(data ?? null)) > maxDataBytes)
-      ctx.tooLong('', maxDataBytes);
-    else mustBeObject(data, ctx);
-  }),
+  data: ifSet(opaqueObject),
   networkData: {
     interfaceName: maxBytes(256),
     hardwareAddress: maxBytes(128),
@@ -212,7 +212,7 @@ const reservedForFields = objectValidator<KubeObject>({
       objectValidator({
         resource: mustBeNonEmpty(),
         name: mustBeNonEmpty(),
-        uid: mustBeNonEmpty(unique),
+        uid: mustBeNonEmpty(uniqueKey),
       }),
     ),
   ],

@@ -1,6 +1,6 @@
 // Strategies for the DRA kinds that request devices: DeviceClass, ResourceClaim and
 // ResourceClaimTemplate.
-import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.ts';
+import type { JsonObject } from '../../apimachinery/kube-object.ts';
 import { column, withNameAndAge } from '../columns/cells.ts';
 import {
   validateResourceClaimStatus,
@@ -9,29 +9,27 @@ import {
   requestNameRefs,
   deviceRequestNames,
 } from './resource-claim-status.ts';
-import { deviceAttributeName } from './device-attributes.ts';
+import { constraintAttributeName, deviceTolerations, uniqueKey } from './device-attributes.ts';
 import {
   claimSelectorErrors,
   deviceClassSelectorErrors,
   maxSelectorBytes,
 } from './device-selectors.ts';
 import type { Kind } from '../kind.ts';
-import { dependingOn } from '../validation/union-validators.ts';
 import { defaults, itemDefaults, defaultIf, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
   allOf,
-  type FieldValidator,
   objectValidator,
   ifSet,
-  immutable,
   eachItem,
-  ifNonEmpty,
   mustBeSet,
   type ObjectValidator,
-  unique,
   fromRelease,
   mustBeNonEmpty,
+  createUpdateValidator,
+  immutable,
+  declaredImmutable,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -46,10 +44,7 @@ import {
   dnsLabel,
   maxBytes,
   maxItems,
-  labelValue,
   oneOf,
-  qualifiedName,
-  alwaysInvalid,
   subdomain,
   stringWhere,
 } from '../validation/value-validators.ts';
@@ -93,23 +88,10 @@ const selectors = allOf(
   maxItems(32),
   eachItem({ cel: mustBeSet(objectValidator({ expression: maxBytes(maxSelectorBytes) })) }),
 );
-const effects = fromRelease(
-  35,
-  oneOf('NoExecute', 'NoSchedule', 'None'),
-  oneOf('NoExecute', 'NoSchedule'),
-);
-const deviceToleration = objectValidator(
-  { key: ifNonEmpty(qualifiedName), effect: ifNonEmpty(effects) },
-  dependingOn('operator', {
-    Exists: { value: ifNonEmpty(alwaysInvalid('must be empty for operator `Exists`')) },
-    Equal: { value: labelValue },
-    otherwise: { operator: oneOf('Equal', 'Exists') },
-  }),
-);
 
 const deviceRequest = objectValidator(
   {
-    tolerations: [maxItems(16), eachItem(deviceToleration)],
+    tolerations: deviceTolerations,
     deviceClassName: mustBeNonEmpty(subdomain),
     allocationMode: oneOf('All', 'ExactCount'),
     selectors,
@@ -119,35 +101,40 @@ const deviceRequest = objectValidator(
 
 const exactlyOneMessage = 'exactly one of `exactly` or `firstAvailable` is required';
 
+const requestName = [dnsLabel, uniqueKey];
+
+const requestAlternatives = objectValidator({
+  exactly: deviceRequest,
+  firstAvailable: [maxItems(8), eachItem([{ name: requestName }, deviceRequest])],
+});
+
 const checkRequestUnion: ObjectValidator = (request, ctx) => {
   const hasSubrequests = getObjects(request, 'firstAvailable').length > 0;
+  const hasBoth = isSet(request, 'exactly') && hasSubrequests;
+  if (!hasBoth || !ctx.release.hasRule(35)) requestAlternatives(request, ctx);
   if (!isSet(request, 'exactly') && !hasSubrequests) ctx.required('', exactlyOneMessage);
-  if (isSet(request, 'exactly') && hasSubrequests)
-    ctx.invalid('', null, `${exactlyOneMessage}, but multiple fields are set`);
+  if (hasBoth) ctx.invalid('', null, `${exactlyOneMessage}, but multiple fields are set`);
 };
 
-const checkAttribute: ObjectValidator = (constraint, ctx) => {
+const checkAttributes: ObjectValidator = (constraint, ctx) => {
   // Kubernetes 1.34 keeps and validates distinctAttribute even while its feature gate is off.
-  const field = ['matchAttribute', 'distinctAttribute'].find((name) => isSet(constraint, name));
-  if (field !== undefined) ctx.check(field, constraint[field], attribute);
-  else if (!ctx.release.hasRule('DRAConsumableCapacity')) ctx.required('matchAttribute');
+  const fields = ['matchAttribute', 'distinctAttribute'].filter((name) => isSet(constraint, name));
+  // Before 1.37, distinctAttribute is not validated beside matchAttribute.
+  for (const field of ctx.release.hasRule(37) ? fields : fields.slice(0, 1))
+    ctx.check(field, constraint[field], constraintAttributeName);
+  if (fields.length > 0) return;
+  if (!ctx.release.hasRule('DRAConsumableCapacity')) ctx.required('matchAttribute');
   else
     ctx.required(
       '',
       'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
     );
 };
-/** A constraint can span several drivers, so its attribute name must include a domain. */
-const attribute: FieldValidator = (value, ctx) => {
-  const name = stringOrEmpty(value);
-  if (name !== '' && !name.includes('/')) ctx.invalid('', name, 'must include a domain');
-  deviceAttributeName(name, ctx);
-};
 
 /** Validates constraints and configurations, which apply to all requests or to those they name. */
 const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
   const requestRefs = requestNameRefs(deviceRequestNames(devices));
-  const constraint = objectValidator({ requests: [maxItems(32), requestRefs] }, checkAttribute);
+  const constraint = objectValidator({ requests: [maxItems(32), requestRefs] }, checkAttributes);
   ctx.check('constraints', devices['constraints'], allOf(maxItems(32), eachItem(constraint)));
   ctx.check(
     'config',
@@ -162,26 +149,13 @@ const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
 const claimSpec = {
   devices: objectValidator(
     {
-      requests: [
-        maxItems(32),
-        eachItem(
-          objectValidator(
-            {
-              name: [dnsLabel, unique],
-              exactly: deviceRequest,
-              firstAvailable: [
-                maxItems(8),
-                eachItem([{ name: [dnsLabel, unique] }, deviceRequest]),
-              ],
-            },
-            checkRequestUnion,
-          ),
-        ),
-      ],
+      requests: [maxItems(32), eachItem(objectValidator({ name: requestName }, checkRequestUnion))],
     },
     checkConstraintsAndConfig,
   ),
 };
+
+const validateClaimSelectors = claimSelectorErrors('spec', (claim) => getObject(claim, 'spec'));
 
 /** frontdesk 0.2.0 stored selectors that do not compile. */
 const unchangedSelector = untouched(/^(.*\.selectors\[\d+\]\.cel\.expression)$/);
@@ -211,10 +185,16 @@ export const resourceClaim: Kind = {
   ),
 
   ...withStatus(),
-  validate: createValidator({ spec: claimSpec }),
-  validateCel: claimSelectorErrors('spec', (claim) => getObject(claim, 'spec')),
-  // The spec is immutable, because admission checks it only when the claim is created.
-  validateUpdate: immutable('spec'),
+  validateCreate: createValidator({ spec: claimSpec }),
+  // The spec is immutable, because admission checks it only when the claim is created. From 1.35
+  // on, an update therefore does not validate it again.
+  validateUpdate: createUpdateValidator(
+    objectValidator({ spec: fromRelease(35, [], claimSpec) }),
+    declaredImmutable('spec'),
+  ),
+  *validateCel(claim, old, _warn, release) {
+    return old !== undefined && release.hasRule(35) ? [] : yield* validateClaimSelectors(claim);
+  },
   prepareForStatusUpdate: dropDeallocatedDeviceStatus,
   validateStatusUpdate: validateResourceClaimStatus,
   applyDefaults: defaults({
@@ -231,8 +211,8 @@ export const resourceClaimTemplate: Kind = {
   columns: withNameAndAge(),
 
   validate: createValidator({ spec: { metadata: templateMeta, spec: claimSpec } }),
-  validateCel: claimSelectorErrors('spec.spec', (template) => getObject(template, 'spec', 'spec')),
   validateUpdate: immutable('spec'),
+  validateCel: claimSelectorErrors('spec.spec', (template) => getObject(template, 'spec', 'spec')),
   applyDefaults: defaults({ spec: defaults({ spec: claimDefaults }) }),
   ratchets: [unchangedSelector],
 };

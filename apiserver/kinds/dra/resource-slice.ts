@@ -3,7 +3,13 @@
 // checks a node's ownership of a slice only on create and delete.
 import type { JsonObject } from '../../apimachinery/kube-object.ts';
 import { column, withNameAndAge } from '../columns/cells.ts';
-import { bindingConditions, deviceAttributeName, poolName } from './device-attributes.ts';
+import {
+  bindingConditions,
+  deviceAttributeName,
+  poolName,
+  mapKeys,
+  uniqueKey,
+} from './device-attributes.ts';
 import {
   consumesCounters,
   sharedCounters,
@@ -19,12 +25,10 @@ import {
   ifSet,
   immutable,
   stopAtFirstError,
-  eachKey,
   eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
-  unique,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -46,6 +50,7 @@ import {
   stringWhere,
 } from '../validation/value-validators.ts';
 import { nodeSelector } from '../core/pod/node-selector.ts';
+import { isNonNil } from '../../schema/empty-collections.ts';
 
 const sliceNodeFields = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
 const deviceNodeFields = ['nodeName', 'nodeSelector', 'allNodes'] as const;
@@ -137,10 +142,8 @@ const attribute = objectValidator(
   {
     string: ifSet(maxBytes(64)),
     version: ifSet(
-      stopAtFirstError(
-        maxBytes(64),
-        stringWhere(isVersion, 'must be a string compatible with semver.org spec 2.0.0'),
-      ),
+      stringWhere(isVersion, 'must be a string compatible with semver.org spec 2.0.0'),
+      maxBytes(64),
     ),
   },
   checkValue,
@@ -170,9 +173,9 @@ export const deviceTaint = {
 const device = allOf(
   objectValidator(
     {
-      name: [dnsLabel, unique],
-      attributes: eachKey(deviceAttributeName),
-      capacity: eachKey(deviceAttributeName),
+      name: [dnsLabel, uniqueKey],
+      attributes: mapKeys(deviceAttributeName),
+      capacity: mapKeys(deviceAttributeName),
       taints: [maxItems(16), eachItem(deviceTaint)],
       consumesCounters,
     },
@@ -197,7 +200,7 @@ const checkDevices: ObjectValidator = (spec, ctx) => {
     stopAtFirstError(maxItems(usesAdvancedFields ? 64 : 128), eachItem(device)),
   );
   if (!ctx.release.hasRule(35)) checkCounterReferences(spec, ctx);
-  else if (isSet(spec, 'sharedCounters') && isSet(spec, 'devices'))
+  else if (isNonNil(spec, 'sharedCounters') && isNonNil(spec, 'devices'))
     ctx.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
 };
 
@@ -230,6 +233,11 @@ const spec = objectValidator(
   checkDevices,
 );
 
+function addTaintTimes(slice: JsonObject, now: string): void {
+  for (const item of getObjects(slice, 'spec', 'devices'))
+    for (const taint of getObjects(item, 'taints')) taint['timeAdded'] ??= now;
+}
+
 export const resourceSlice: Kind = {
   hasGeneration: true,
   returnsDeletedObject: true,
@@ -240,6 +248,12 @@ export const resourceSlice: Kind = {
   ),
   selectableFields: { 'spec.nodeName': { whenUnset: '' }, 'spec.driver': { whenUnset: '' } },
 
+  prepareForCreate: (slice, { now }) => {
+    addTaintTimes(slice, now);
+  },
+  prepareForUpdate: (slice, _old, { now }) => {
+    addTaintTimes(slice, now);
+  },
   validate: createValidator({ spec }),
   validateUpdate: immutable('spec.pool.name', 'spec.driver', 'spec.nodeName'),
   warnings: (slice, _old, release) => {

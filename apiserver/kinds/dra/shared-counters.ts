@@ -6,6 +6,8 @@ import {
   formatQuantity,
   quantityValue,
   type Quantity,
+  isIntegerQuantity,
+  quantityMilliValue,
 } from '../../apimachinery/quantity.ts';
 import { isJsonObject } from '../../apimachinery/kube-object.ts';
 import {
@@ -13,11 +15,9 @@ import {
   objectValidator,
   ifSet,
   stopAtFirstError,
-  eachKey,
   eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
-  unique,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -27,8 +27,10 @@ import {
   isEmpty,
   isSet,
 } from '../../apimachinery/field-accessors.ts';
-import { asQuantity } from '../validation/quantities.ts';
+import { asQuantity, isNegative } from '../validation/quantities.ts';
 import { dnsLabel, maxItems } from '../validation/value-validators.ts';
+import type { ValidationContext } from '../validation/validation-context.ts';
+import { mapKeys, uniqueKey } from './device-attributes.ts';
 
 const maxCounters = 32;
 
@@ -37,17 +39,17 @@ const counters = mustBeNonEmpty(
     const count = isJsonObject(value) ? Object.keys(value).length : 0;
     if (count === 0) ctx.required();
     if (count > maxCounters) ctx.tooMany('', count, maxCounters);
-  }, eachKey(dnsLabel)),
+  }, mapKeys(dnsLabel)),
 );
 
 export const sharedCounters = [
   maxItems(8),
-  eachItem({ name: mustBeNonEmpty(dnsLabel, unique), counters }),
+  eachItem({ name: mustBeNonEmpty(dnsLabel, uniqueKey), counters }),
 ] as const;
 
 export const consumesCounters = [
   maxItems(2),
-  eachItem({ counterSet: mustBeNonEmpty(dnsLabel, unique), counters }),
+  eachItem({ counterSet: mustBeNonEmpty(dnsLabel, uniqueKey), counters }),
 ] as const;
 
 /** Before Kubernetes 1.35, a device could consume only the counters of its own ResourceSlice. */
@@ -126,9 +128,10 @@ const validValuesValidator =
           formatted,
           `option is larger than capacity value: ${formatValue(total)}`,
         );
-      if (
-        options.slice(0, index).some((earlier) => quantityValue(earlier) === quantityValue(option))
-      )
+      // Before 1.37, the values are rounded up to whole numbers for this comparison.
+      const keyOf = (quantity: Quantity): bigint =>
+        ctx.release.hasRule(37) ? quantity.nano : quantityValue(quantity);
+      if (options.slice(0, index).some((earlier) => keyOf(earlier) === keyOf(option)))
         ctx.duplicate(field, String(quantityValue(option)));
     }
     if (!options.some((option) => compareQuantities(option, defaultValue) === 0))
@@ -139,6 +142,59 @@ const validValuesValidator =
       );
   };
 
+const hasFinerUnit = (value: Quantity): boolean => value.nano % 1_000_000n !== 0n;
+
+/** Reports each field whose value is invalid, and returns whether there was one. */
+function rejectAny(
+  values: Readonly<Record<string, Quantity | undefined>>,
+  isInvalid: (value: Quantity) => boolean,
+  detail: string,
+  ctx: ValidationContext,
+): boolean {
+  const before = ctx.errors.length;
+  for (const [field, value] of Object.entries(values))
+    if (value !== undefined && isInvalid(value)) ctx.invalid(field, formatValue(value), detail);
+  return ctx.errors.length > before;
+}
+
+type RangeValues = Readonly<
+  Record<'default' | 'min', Quantity> & Record<'max' | 'step', Quantity | undefined>
+>;
+
+function checkStep(values: RangeValues, total: Quantity, ctx: ValidationContext): void {
+  const { min, max, step } = values;
+  // From 1.37 on, a range with a fraction is counted in thousandths (DRAFractionalCapacityRange).
+  const allowsFractions = ctx.release.hasRule(37);
+  const isFractional =
+    allowsFractions &&
+    Object.values(values).some((it) => it !== undefined && !isIntegerQuantity(it));
+  const tooFine = 'value cannot be represented as a milli value';
+  if (isFractional && rejectAny(values, hasFinerUnit, tooFine, ctx)) return;
+  if (step === undefined) return;
+  if (allowsFractions && step.nano <= 0n) {
+    ctx.invalid('step', formatValue(step), 'must be greater than zero');
+    return;
+  }
+  const afterOneStep = addQuantities(min, step);
+  if (isGreater(afterOneStep, total))
+    ctx.invalid(
+      'step',
+      formatValue(step),
+      `one step ${formatValue(afterOneStep)} is larger than capacity value: ${formatValue(total)}`,
+    );
+  const negative = 'must be greater than or equal to 0';
+  if (allowsFractions && !isFractional && rejectAny(values, isNegative, negative, ctx)) return;
+  const toUnits = isFractional ? quantityMilliValue : quantityValue;
+  const size = toUnits(step);
+  for (const value of max === undefined ? [values.default] : [values.default, max])
+    if (size === 0n || (toUnits(value) - toUnits(min)) % size !== 0n)
+      ctx.invalid(
+        'step',
+        formatValue(value),
+        `value is not a multiple of a given step (${formatValue(step)}) from (${formatValue(min)})`,
+      );
+}
+
 const validRangeValidator = (total: Quantity, defaultValue: Quantity): FieldValidator =>
   objectValidator((range, ctx) => {
     const [min, max, step] = ['min', 'max', 'step'].map((field) => asQuantity(range[field]));
@@ -147,11 +203,12 @@ const validRangeValidator = (total: Quantity, defaultValue: Quantity): FieldVali
       return;
     }
     const formattedTotal = formatValue(total);
+    const namesDefault = ctx.release.hasRule(37);
     if (isGreater(min, total))
       ctx.invalid('min', formatValue(min), `min is larger than capacity value: ${formattedTotal}`);
     if (isGreater(min, defaultValue))
       ctx.invalid(
-        'min',
+        namesDefault ? 'default' : 'min',
         formatValue(defaultValue),
         `default is less than min: ${formatValue(min)}`,
       );
@@ -166,27 +223,12 @@ const validRangeValidator = (total: Quantity, defaultValue: Quantity): FieldVali
         );
       if (isGreater(defaultValue, max))
         ctx.invalid(
-          'max',
+          namesDefault ? 'default' : 'max',
           formatValue(defaultValue),
           `default is more than max: ${formatValue(max)}`,
         );
     }
-    if (step === undefined) return;
-    const afterOneStep = addQuantities(min, step);
-    if (isGreater(afterOneStep, total))
-      ctx.invalid(
-        'step',
-        formatValue(step),
-        `one step ${formatValue(afterOneStep)} is larger than capacity value: ${formattedTotal}`,
-      );
-    const size = quantityValue(step);
-    for (const value of max === undefined ? [defaultValue] : [defaultValue, max])
-      if (size === 0n || (quantityValue(value) - quantityValue(min)) % size !== 0n)
-        ctx.invalid(
-          'step',
-          formatValue(value),
-          `value is not a multiple of a given step (${formatValue(step)}) from (${formatValue(min)})`,
-        );
+    checkStep({ default: defaultValue, min, max, step }, total, ctx);
   });
 
 /** Validates request policies, which are allowed only with `allowMultipleAllocations`. */

@@ -14,11 +14,16 @@ import {
   evenIfUnset,
   unique,
   createStatusValidator,
+  fromRelease,
+  type FieldValidator,
 } from '../validation/validators.ts';
 import { getInt, isSet, getString } from '../../apimachinery/field-accessors.ts';
 import { withStatus } from '../validation/status.ts';
 import { checkMandatorySpec } from './bootstrap-config.ts';
 import { atLeast, atMost, between, oneOf } from '../validation/value-validators.ts';
+
+const unionType = (...types: readonly string[]): FieldValidator =>
+  fromRelease(36, mustBeNonEmpty(oneOf(...types)), oneOf(...types));
 
 const positive = atLeast(1, 'must be positive');
 
@@ -55,7 +60,7 @@ const limited = objectValidator(
   {
     limitResponse: evenIfUnset(
       objectValidator(
-        { type: oneOf('Queue', 'Reject') },
+        { type: unionType('Queue', 'Reject') },
         dependingOn('type', {
           Reject: noneOf(['queuing'], 'must be nil if limited.limitResponse.type is not Limited'),
           Queue: {
@@ -78,7 +83,7 @@ const level = objectValidator(
   },
   {
     spec: objectValidator(
-      { type: oneOf('Exempt', 'Limited') },
+      { type: unionType('Exempt', 'Limited') },
       dependingOn('type', {
         Exempt: objectValidator(noneOf(['limited'], 'must be nil if the type is not Limited'), {
           exempt: objectValidator(shares),

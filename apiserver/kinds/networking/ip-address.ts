@@ -5,11 +5,12 @@ import type { Kind } from '../kind.ts';
 import {
   createValidator,
   objectValidator,
-  immutable,
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
   evenIfUnset,
+  declaredImmutable,
+  createUpdateValidator,
 } from '../validation/validators.ts';
 import { isSet } from '../../apimachinery/field-accessors.ts';
 import { canonicalIp, pathSegment, subdomain, strictIp } from '../validation/value-validators.ts';
@@ -47,5 +48,5 @@ export const ipAddress: Kind = {
   validate: createValidator(address),
   // The name must be canonical, or two objects could own the same address.
   validateCreate: createValidator({ metadata: { name: canonicalIp } }),
-  validateUpdate: immutable('spec.parentRef'),
+  validateUpdate: createUpdateValidator(declaredImmutable('spec.parentRef')),
 };

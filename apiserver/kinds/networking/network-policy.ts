@@ -36,8 +36,10 @@ const port = objectValidator({ protocol: ifSet(oneOf('TCP', 'UDP', 'SCTP')) }, (
   if (typeof number === 'number') {
     ctx.check('port', number, portNumber);
     if (end === undefined) return;
+    // Before 1.37, the error quotes the other field's value.
+    const quoted = ctx.release.hasRule(37) ? end : number;
     if (end < number)
-      ctx.invalid('endPort', number, 'must be greater than or equal to `port`', {
+      ctx.invalid('endPort', quoted, 'must be greater than or equal to `port`', {
         manifestField: ctx.path('endPort'),
       });
     ctx.check('endPort', end, portNumber);

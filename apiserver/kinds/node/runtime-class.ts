@@ -8,11 +8,12 @@ import {
   createValidator,
   type FieldValidator,
   objectValidator,
-  immutable,
   isRepeated,
   eachItem,
   fromRelease,
   reportAs,
+  declaredImmutable,
+  createUpdateValidator,
 } from '../validation/validators.ts';
 import { getStringMap } from '../../apimachinery/field-accessors.ts';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.ts';
@@ -45,7 +46,7 @@ export const runtimeClass: Kind = {
   columns: withNameAndAge(column('Handler', 'Runtime configuration to use.', 'handler')),
 
   validate: createValidator(runtime),
-  validateUpdate: immutable('handler'),
+  validateUpdate: createUpdateValidator(declaredImmutable('handler')),
   allowCreateOnUpdate: true,
   allowUnconditionalUpdate: false,
   warnings: (runtimeClass) =>

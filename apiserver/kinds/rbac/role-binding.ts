@@ -57,8 +57,9 @@ const binding = (isNamespaced: boolean): FieldValidator =>
  * role.
  */
 const checkRoleRefUnchanged: ObjectValidator<KubeObject> = (binding, ctx) => {
-  if (!decodedEqual(binding['roleRef'], ctx.old['roleRef']))
-    ctx.invalid('roleRef', toGoRoleRef(getObject(binding, 'roleRef')), 'cannot change roleRef');
+  if (decodedEqual(binding['roleRef'], ctx.old['roleRef'])) return;
+  const detail = ctx.release.hasRule(37) ? 'field is immutable' : 'cannot change roleRef';
+  ctx.invalid('roleRef', toGoRoleRef(getObject(binding, 'roleRef')), detail);
 };
 
 /** kube-apiserver shows its internal type in this error, which has Go field names. */

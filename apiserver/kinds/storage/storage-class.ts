@@ -15,10 +15,10 @@ import {
   fromRelease,
   mustBeNonEmpty,
   type ObjectValidator,
-  immutableFields,
   unique,
   ifNonEmpty,
   ifSet,
+  declaredImmutable,
 } from '../validation/validators.ts';
 import {
   getObjects,
@@ -142,10 +142,10 @@ export const storageClass: Kind = {
   validateUpdate: createUpdateValidator(
     fromRelease(
       36,
-      objectValidator(immutableFields(...provisioningFields)),
+      objectValidator(declaredImmutable(...provisioningFields)),
       objectValidator(updatesForbidden(...provisioningFields)),
     ),
-    immutableFields('volumeBindingMode'),
+    declaredImmutable('volumeBindingMode'),
   ),
   warnings: topologyWarnings,
 };

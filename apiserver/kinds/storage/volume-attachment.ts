@@ -7,16 +7,18 @@ import {
   createValidator,
   objectValidator,
   ifSet,
-  immutable,
   stopAtFirstError,
   mustBeNonEmpty,
   evenIfUnset,
   createStatusValidator,
   type FieldValidator,
+  fromRelease,
+  declaredImmutable,
+  createUpdateValidator,
 } from '../validation/validators.ts';
 import { getBool, isSet } from '../../apimachinery/field-accessors.ts';
 import { withStatus } from '../validation/status.ts';
-import { between, csiDriverName, subdomain } from '../validation/value-validators.ts';
+import { between, csiDriverName, subdomain, maxBytes } from '../validation/value-validators.ts';
 import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
 import { inlineVolumeSpec } from '../core/persistent-volume.ts';
 
@@ -39,12 +41,18 @@ const spec = objectValidator({
   nodeName: subdomain,
 });
 
-// kube-apiserver enforces 1 KiB, but its message has another limit.
-const message: FieldValidator = (text, ctx) => {
+/** Before 1.36, only a create checks these. */
+const names = { attacher: csiDriverName, source: { persistentVolumeName: ifSet(subdomain) } };
+
+// Before 1.37, kube-apiserver enforces 1 KiB, but its message has another limit.
+const earlierMessage: FieldValidator = (text, ctx) => {
   if (Buffer.byteLength(stringOrEmpty(text)) > 1024) ctx.tooLong('', 256 * 1024);
 };
 
-const error = { message, errorCode: ifSet(between(0, 2 ** 31 - 1)) };
+const error = {
+  message: fromRelease(37, maxBytes(1024), earlierMessage),
+  errorCode: ifSet(between(0, 2 ** 31 - 1)),
+};
 
 export const volumeAttachment: Kind = {
   returnsDeletedObject: true,
@@ -61,14 +69,9 @@ export const volumeAttachment: Kind = {
     spec: defaults({ source: defaults({ inlineVolumeSpec: volumeSourceDefaults }) }),
   }),
   ...withStatus({ attached: false }),
-  validate: createValidator({ spec: evenIfUnset(spec) }),
-  validateCreate: createValidator({
-    spec: evenIfUnset({
-      attacher: csiDriverName,
-      source: { persistentVolumeName: ifSet(subdomain) },
-    }),
-  }),
-  validateUpdate: immutable('spec'),
+  validate: createValidator({ spec: evenIfUnset([spec, fromRelease(36, names)]) }),
+  validateCreate: createValidator({ spec: evenIfUnset(fromRelease(36, [], names)) }),
+  validateUpdate: createUpdateValidator(declaredImmutable('spec')),
   validateStatusUpdate: createStatusValidator({
     status: { attachError: error, detachError: error },
   }),

@@ -7,12 +7,20 @@ import {
   mustBeNonEmpty,
   unique,
   createStatusValidator,
+  fromRelease,
+  reportLevelsUp,
 } from './validators.ts';
 import { atLeast, maxBytes, stringFormat, oneOf, qualifiedName } from './value-validators.ts';
 
+const status = oneOf('False', 'True', 'Unknown');
+
 const condition = objectValidator({
-  type: [unique, qualifiedName],
-  status: oneOf('False', 'True', 'Unknown'),
+  type: fromRelease(
+    37,
+    [reportLevelsUp(1, unique), mustBeNonEmpty('is required', qualifiedName)],
+    [unique, qualifiedName],
+  ),
+  status: fromRelease(37, mustBeNonEmpty(status), status),
   observedGeneration: atLeast(0, 'must be greater than or equal to zero'),
   lastTransitionTime: mustBeSet(),
   reason: mustBeNonEmpty(stringFormat(validateConditionReason), maxBytes(1024)),

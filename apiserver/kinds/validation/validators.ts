@@ -367,6 +367,17 @@ export function immutableFields(...fields: readonly ImmutablePath[]): ObjectVali
   };
 }
 
+/** For the fields that declarative validation checks from 1.37 on, whose errors have no value. */
+export function declaredImmutable(...paths: readonly string[]): ObjectValidator<KubeObject> {
+  const withValues = immutableFields(...paths);
+  return (object, ctx) => {
+    const before = ctx.errors.length;
+    withValues(object, ctx);
+    if (!ctx.release.hasRule(37)) return;
+    for (const { field, detail } of ctx.errors.splice(before)) ctx.invalid(field, null, detail);
+  };
+}
+
 /** Builds a `validateUpdate` function that only checks for changes to immutable fields. */
 export const immutable = (...fields: readonly ImmutablePath[]) =>
   createUpdateValidator(immutableFields(...fields));

@@ -4,7 +4,12 @@ import { forbiddenField, type FieldError } from '../../apimachinery/validation/f
 import { equalJson } from '../../apimachinery/json/json.ts';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.ts';
 import { isMirrorPod } from '../../kinds/core/pod/annotations.ts';
-import { validatePodResize, resizedSpec, validateResizable } from '../../kinds/core/pod/resize.ts';
+import {
+  validatePodResize,
+  resizedSpec,
+  validateResizable,
+  completeResizedSpec,
+} from '../../kinds/core/pod/resize.ts';
 import { formatDiff } from '../../kinds/validation/diff.ts';
 import type { UpdateRules } from '../update-pipeline.ts';
 import { resetAllExcept, resetMetadata } from './status.ts';
@@ -59,6 +64,9 @@ export const resizeRules: UpdateRules = {
     resetAllExcept(next, old, []);
     resetMetadata(next, old, identityFields);
     next['spec'] = resized;
+  },
+  prepare: ({ deps }, next, old) => {
+    completeResizedSpec(specOf(next), specOf(old), deps.release);
   },
   validate: ({ deps: { release }, resource }, next, old) => {
     const errors = validateResizable(next, old, release);

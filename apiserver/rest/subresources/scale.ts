@@ -163,7 +163,7 @@ function leavesReplicasUnowned(
   return removesField || isUntracked;
 }
 
-/** The metadata of a built-in kind's Scale is validated, although none of it is stored. */
+/** Before 1.37, the metadata of a built-in kind's Scale is validated, although none is stored. */
 function checkMetadata(
   { deps, resource }: WriteContext,
   desired: KubeObject,
@@ -171,11 +171,8 @@ function checkMetadata(
 ): void {
   if (resource.isCustom === true) return;
   const { name = '', uid } = desired.metadata;
-  const errors = validateObjectMeta(desired.metadata, {
-    namespaced: true,
-    nameKind: 'dns-subdomain',
-    field: 'metadata',
-  });
+  const rules = { namespaced: true, nameKind: 'dns-subdomain', field: 'metadata' } as const;
+  const errors = deps.release.hasRule(37) ? [] : validateObjectMeta(desired.metadata, rules);
   throwIfInvalid(scaleKind.gvk, desired, rewordErrors(deps.release, errors));
   if (uid === undefined || uid === parent.metadata.uid) return;
   const scales = { group: resource.group, plural: `${resource.plural}/scale` };

@@ -73,6 +73,7 @@ describe('fields that validators read', () => {
   const shared = [
     'HorizontalPodAutoscalerSpec.behavior',
     'HorizontalPodAutoscalerSpec.metrics',
+    'HorizontalPodAutoscalerStatus.conditions',
     'JobStatus.collisionCount',
     'PodDisruptionBudgetStatus.collisionCount',
     'ReplicaSetStatus.collisionCount',

@@ -104,7 +104,7 @@ export const clusterCases: StrategyCase[] = [
         [['spec.devices', Array.from({ length: 129 }, (_, at) => ({ name: `d${at}` }))]],
         ['spec.devices: Too many: 129: must have at most 128 items'],
       ],
-      [[['spec.devices.1', { name: 'd' }]], ['spec.devices[1].name: Duplicate value: "d"']],
+      [[['spec.devices.1', { name: 'd' }]], ['spec.devices[1]: Duplicate value: "d"']],
       [
         [['spec.sharedCounters', [{ name: 'c', counters: { m: { value: '1' } } }]]],
         ['spec: Invalid value: "": only one of `sharedCounters` or `devices` is allowed'],
@@ -153,8 +153,8 @@ export const clusterCases: StrategyCase[] = [
           ],
         ],
         [
-          `spec.devices[0].attributes[a-b]: Invalid value: "a-b": a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')`,
-          `spec.devices[0].attributes[${'d'.repeat(64)}/a]: Too long: may not be more than 63 bytes`,
+          `spec.devices[0].attributes: Invalid value: "a-b": a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')`,
+          'spec.devices[0].attributes: Too long: may not be more than 63 bytes',
           'spec.devices[0].attributes[v].version: Invalid value: "1.2": must be a string compatible with semver.org spec 2.0.0',
           'spec.devices[0].attributes[none]: Invalid value: "": exactly one value must be specified',
         ],

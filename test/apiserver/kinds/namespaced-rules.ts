@@ -239,7 +239,7 @@ export const namespacedCases: StrategyCase[] = [
           ['spec.devices.requests.1.firstAvailable.0.allocationMode', 'Some'],
         ],
         [
-          'spec.devices.requests[1].name: Duplicate value: "a"',
+          'spec.devices.requests[1]: Duplicate value: "a"',
           'spec.devices.requests[1].firstAvailable[0].allocationMode: Unsupported value: "Some": supported values: "All", "ExactCount"',
           'spec.devices.constraints[0].requests[1]: Invalid value: "b/c": must be the name of a request in the claim or the name of a request and a subrequest separated by \'/\'',
         ],
@@ -265,13 +265,13 @@ export const namespacedCases: StrategyCase[] = [
       [
         [['spec.devices.constraints.0.matchAttribute', 'model']],
         [
-          'spec.devices.constraints[0].matchAttribute: Invalid value: "model": must include a domain',
+          'spec.devices.constraints[0].matchAttribute: Invalid value: "model": a fully qualified name must be a domain and a name separated by a slash',
         ],
       ],
       [
         [['spec.devices.constraints.0.matchAttribute', '/model']],
         [
-          'spec.devices.constraints[0].matchAttribute: Required value: the domain must not be empty',
+          'spec.devices.constraints[0].matchAttribute: Invalid value: "": the domain must not be empty',
         ],
       ],
       [

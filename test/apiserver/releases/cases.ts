@@ -1,8 +1,9 @@
-// Writes that each pin one rule of Kubernetes 1.34, 1.35 and 1.36. answers.json has the answers of
-// kube-apiserver for 1.34. Those for 1.35 and 1.36 follow upstream's defaulting and validation.
+// Writes that each pin one rule of Kubernetes 1.34 to 1.37. answers.json has the answers of
+// kube-apiserver, which record.ts writes. Those for 1.35 follow upstream's defaulting and validation.
 //
 // A case creates `object` at `path`, sends each of `patches` as a merge patch, and reads the field
 // `read` of the result. A case with a `schema` is about a custom resource that has it for `spec`.
+import { casesOfOtherKinds } from './cases-of-other-kinds.ts';
 
 const core = '/api/v1/namespaces/default';
 const container = (name, fields = {}) => ({ name, image: 'shop:1', ...fields });
@@ -45,6 +46,7 @@ const resizeInit = (fields) => ({
 const gpu = { name: 'gpu', exactly: { deviceClassName: 'gpu' } };
 
 export const cases = {
+  ...casesOfOtherKinds,
   'an int32 whose maximum is too large': custom({ ...int32, maximum: 4294967295 }, 65000),
   'an int32 whose minimum is too small': custom({ ...int32, minimum: -4294967295 }, 1),
   'an int32 whose multipleOf is too large': custom({ ...int32, multipleOf: 2 ** 32 }, 0),

@@ -49,5 +49,7 @@ export async function observe(api, title, { path, object, schema, patches = [], 
   }
   if (read === undefined) return [...lines, 'accepted'];
   const value = read.split('.').reduce((parent, key) => parent?.[key], result);
-  return [...lines, `accepted with ${JSON.stringify(value) ?? 'the field unset'}`];
+  // The times that the cases send are in 2020.
+  const text = JSON.stringify(value)?.replace(/(?!2020)\d{4}-\d\d-\d\dT[\d:]+Z/g, '<now>');
+  return [...lines, `accepted with ${text ?? 'the field unset'}`];
 }

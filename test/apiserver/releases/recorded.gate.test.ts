@@ -14,7 +14,8 @@ describe.each(['1.34', '1.35', '1.36'])('as Kubernetes %s', (release) => {
   });
   afterAll(() => server.stop());
 
-  it.each(Object.keys(cases))('gives the recorded answer to %s', async (title) => {
+  const recorded = Object.keys(cases).filter((title) => release in answers[title]);
+  it.each(recorded)('gives the recorded answer to %s', async (title) => {
     expect(await observe(server.api, title, cases[title])).toEqual(answers[title][release]);
   });
 

@@ -31,7 +31,7 @@ describe('a whole number written as a float', () => {
     ],
     [
       pod('', '"livenessProbe":{"tcpSocket":{"port":80.0}},'),
-      '80.0 into Go struct field TCPSocketAction.spec.containers.livenessProbe.tcpSocket.port of type int32',
+      '80.0 into Go struct field TCPSocketAction.spec.containers.livenessProbe.ProbeHandler.tcpSocket.port of type int32',
     ],
   ])('is rejected in an integer field (%#)', async (request, message) => {
     expect(await fixture.refusal('create', request)).toMatchObject({

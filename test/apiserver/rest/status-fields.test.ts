@@ -19,7 +19,8 @@ it.each([
   ],
   ['apiservices', `${identity} deletionTimestamp`, 'spec metadata'],
   ['servicecidrs', identity, 'spec metadata'],
-  ['resourceclaims', identity, 'spec'],
+  ['resourceclaims', identity, 'spec metadata'],
+  ['devicetaintrules', identity, 'spec metadata'],
   ['flowschemas', '', 'spec metadata'],
   ['prioritylevelconfigurations', '', 'spec metadata'],
 ])('the status of %s takes the metadata %j, and does not own %j', (plural, written, ignored) => {

@@ -7,8 +7,9 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.ts';
-import { getStrings } from '../../../apimachinery/field-accessors.ts';
+import { getStrings, getObjects } from '../../../apimachinery/field-accessors.ts';
 import { oneOf, wildcardAlone } from '../../validation/value-validators.ts';
+import type { JsonObject } from '../../../apimachinery/kube-object.ts';
 
 const checkResources: ObjectValidator = (rule, ctx) => {
   const resources = getStrings(rule, 'resources');
@@ -50,3 +51,39 @@ export const matchRule = objectValidator(
   },
   checkResources,
 );
+
+/** The resources that no webhook receives from 1.37 on, by group. */
+const reviewResources: ReadonlyMap<string, readonly string[]> = new Map([
+  ['authentication.k8s.io', ['selfsubjectreviews', 'tokenreviews']],
+  [
+    'authorization.k8s.io',
+    [
+      'localsubjectaccessreviews',
+      'selfsubjectaccessreviews',
+      'selfsubjectrulesreviews',
+      'subjectaccessreviews',
+    ],
+  ],
+]);
+
+/** Returns the reviews that a rule without wildcards names, as `resource.group`. */
+function findNamedReviews(rule: JsonObject): string[] {
+  const groups = new Set(getStrings(rule, 'apiGroups'));
+  const resources = new Set(getStrings(rule, 'resources'));
+  if (groups.has('*') || resources.has('*')) return [];
+  return [...reviewResources]
+    .filter(([group]) => groups.has(group))
+    .flatMap(([group, names]) =>
+      names.filter((name) => resources.has(name)).map((name) => `${name}.${group}`),
+    );
+}
+
+export const excludedRuleWarnings = (configuration: JsonObject): string[] =>
+  getObjects(configuration, 'webhooks').flatMap((webhook, webhookIndex) =>
+    getObjects(webhook, 'rules').flatMap((rule, index) =>
+      findNamedReviews(rule).map(
+        (name) =>
+          `webhooks[${webhookIndex}].rules[${index}]: ${name} is excluded from admission webhooks; this rule will have no effect`,
+      ),
+    ),
+  );

@@ -29,7 +29,7 @@ import {
 } from '../../validation/value-validators.ts';
 import { webhookExpressionErrors } from '../cel-validation.ts';
 import { matchConditions } from './match-conditions.ts';
-import { matchRule } from './match-rules.ts';
+import { matchRule, excludedRuleWarnings } from './match-rules.ts';
 import { stringOrEmpty } from '../../../apimachinery/kube-object.ts';
 import { isParsableUrl } from '../../../apimachinery/webhook-url.ts';
 import { isSet } from '../../../apimachinery/field-accessors.ts';
@@ -154,6 +154,7 @@ const webhookKind = (isMutating: boolean): Kind => ({
   }),
   validate: createValidator({ webhooks: eachItem(webhook) }),
   validateCel: webhookExpressionErrors,
+  warnings: (object, _old, release) => (release.hasRule(37) ? excludedRuleWarnings(object) : []),
   allowUnconditionalUpdate: false,
   checksFinalizerNamesOn: [],
   ratchets: [

@@ -36,6 +36,7 @@ import {
   evenIfUnset,
   type ObjectValidator,
   immutableFields,
+  fromRelease,
 } from '../../validation/validators.ts';
 import {
   getObject,
@@ -260,10 +261,12 @@ export const job: Kind = {
   prepareForCreate,
   prepareForUpdate: keepStatus,
   validate: createValidator(
-    checkGeneratedSelector,
+    fromRelease(37, [], objectValidator(checkGeneratedSelector)),
     { spec: evenIfUnset([jobSpec, selectingSpec]) },
     checkPodNames,
   ),
+  // From 1.37 on, an update does not check the generated selector again.
+  validateCreate: createValidator(fromRelease(37, objectValidator(checkGeneratedSelector))),
   validateUpdate: createUpdateValidator(
     checkCompletions,
     immutableFields(

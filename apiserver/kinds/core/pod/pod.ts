@@ -78,9 +78,11 @@ function prepareForCreate(
   { now, warn, release = defaultRelease }: StrategyContext,
 ): void {
   const spec = getObject(pod, 'spec') ?? {};
+  // Before 1.37, the class that the client sent is kept.
+  const sentClass = release.hasRule(37) ? '' : getString(pod, 'status', 'qosClass');
   const status: JsonObject = {
     phase: 'Pending',
-    qosClass: getString(pod, 'status', 'qosClass') || computeQosClass(spec, release),
+    qosClass: sentClass || computeQosClass(spec, release),
   };
   if (getObjects(spec, 'schedulingGates').length > 0)
     status['conditions'] = [

@@ -20,9 +20,14 @@ import {
 } from '../../../apimachinery/field-accessors.ts';
 import type { ValidationContext } from '../../validation/validation-context.ts';
 import { mirrorAnnotation } from './annotations.ts';
-import { computeQosClass, hasPodLevelResources } from './pod-resources.ts';
+import {
+  computeQosClass,
+  hasPodLevelResources,
+  completePodLevelResources,
+} from './pod-resources.ts';
 import { isSidecar } from './validation-context.ts';
 import { type Release, defaultRelease } from '../../../releases/release.ts';
+import { cloneJson } from '../../../apimachinery/json/json.ts';
 
 const lists = ['containers', 'initContainers'] as const;
 type ContainerList = (typeof lists)[number];
@@ -51,6 +56,15 @@ export function resizedSpec(
   return spec;
 }
 
+/** From 1.37 on, a resize keeps the pod-level resources that it omits, and completes the others. */
+export function completeResizedSpec(spec: JsonObject, old: JsonObject, release: Release): void {
+  if (!release.isEnabled('PodLevelResourcesFixDefaulting')) return;
+  const resources = getObject(spec, 'resources') ?? getObject(old, 'resources');
+  if (resources === undefined) return;
+  spec['resources'] = cloneJson(resources);
+  completePodLevelResources(spec);
+}
+
 /** A container with a different name is passed through unchanged, so that validation rejects it. */
 function resizeContainer(requested: JsonObject, old: JsonObject | undefined): JsonObject {
   if (old === undefined || getString(requested, 'name') !== getString(old, 'name'))
@@ -65,11 +79,8 @@ type ResizeValidator = ObjectValidator<KubeObject>;
 
 const ignore = (): boolean => true;
 const cpuAndMemory: DiffIgnore = { cpu: ignore, memory: ignore };
-const resizableFields: DiffIgnore = {
-  requests: cpuAndMemory,
-  limits: cpuAndMemory,
-  claims: ignore,
-};
+const resizableQuantities: DiffIgnore = { requests: cpuAndMemory, limits: cpuAndMemory };
+const resizableFields: DiffIgnore = { ...resizableQuantities, claims: ignore };
 
 const checkResizable: ResizeValidator = (_pod, ctx) => {
   const { release } = ctx;
@@ -122,7 +133,10 @@ function checkNoResourceRemoved(
 const checkPodLevelResize: ResizeValidator = (pod, ctx) => {
   const next = getObject(pod, 'spec') ?? {};
   const old = getObject(ctx.old, 'spec') ?? {};
-  if (isSet(old, 'resources') && !isSet(next, 'resources'))
+  if (!hasPodLevelResources(old) && !hasPodLevelResources(next)) {
+    if (isSet(old, 'resources') !== isSet(next, 'resources'))
+      ctx.forbidden('spec', 'only cpu and memory resources are mutable');
+  } else if (isSet(old, 'resources') && !isSet(next, 'resources'))
     ctx.forbidden('spec.resources', 'pod-level resources cannot be removed');
   else {
     ctx.check('spec', next, (spec) => {
@@ -166,13 +180,16 @@ const checkNoContainerResourceRemoved: ResizeValidator = (pod, ctx) => {
     });
 };
 
-const hasOtherChanges = (next: JsonObject, old: JsonObject): boolean =>
-  formatDiff(old, next, { resources: resizableFields }) !== '';
+/** A container's claims are compared from 1.37 on. */
+function hasOtherChanges(next: JsonObject, old: JsonObject, release: Release): boolean {
+  const resources = release.hasRule(37) ? resizableQuantities : resizableFields;
+  return formatDiff(old, next, { resources }) !== '';
+}
 
 const checkOnlyResourcesChanged: ResizeValidator = (pod, ctx) => {
   const before = getObjects(ctx.old, 'spec', 'containers');
   for (const [index, next] of getObjects(pod, 'spec', 'containers').entries())
-    if (hasOtherChanges(next, before[index] ?? {}))
+    if (hasOtherChanges(next, before[index] ?? {}, ctx.release))
       ctx.forbidden('spec', 'only cpu and memory resources are mutable');
 };
 
@@ -183,14 +200,14 @@ const checkOnlySidecarsResized: ResizeValidator = (pod, ctx) => {
     const old = before[index] ?? {};
     if (!isSidecar(next) && !decodedEqual(next, old))
       ctx.forbidden('spec', 'resources for non-sidecar init containers are immutable');
-    else if (hasOtherChanges(next, old))
+    else if (hasOtherChanges(next, old, ctx.release))
       ctx.forbidden('spec', 'only cpu and memory resources for sidecar containers are mutable');
   }
 };
 
 const checkInitContainersResized: ResizeValidator = (pod, ctx) => {
   eachWithOld('initContainers', pod, ctx, (next, old) => {
-    if (hasOtherChanges(next, old))
+    if (hasOtherChanges(next, old, ctx.release))
       ctx.forbidden('', 'only cpu and memory resources for init or sidecar containers are mutable');
     if (isSidecar(next) || decodedEqual(next, old)) return;
     for (const policy of getObjects(next, 'resizePolicy'))

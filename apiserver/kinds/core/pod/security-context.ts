@@ -132,7 +132,7 @@ export const podSecurity = objectValidator<PodScope>(
   ifAnySet(['shareProcessNamespace', 'hostUsers'], (spec, ctx) => {
     if (getBool(spec, 'shareProcessNamespace') && getBool(spec, 'hostPID'))
       ctx.invalid(
-        'securityContext.shareProcessNamespace',
+        ctx.release.hasRule(37) ? 'shareProcessNamespace' : 'securityContext.shareProcessNamespace',
         true,
         'ShareProcessNamespace and HostPID cannot both be enabled',
       );

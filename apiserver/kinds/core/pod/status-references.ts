@@ -126,12 +126,15 @@ const containerStatus = objectValidator<ItemsByName>(
       getObjects(status, 'allocatedResourcesStatus'),
       (resourceStatus, ctx) => {
         const name = getString(resourceStatus, 'name');
+        const claimFormat = ctx.release.hasRule(37)
+          ? "as 'claim:<claimName>/<requestName>' when container.resources.claims[*].request is set or 'claim:<claimName>' when it is empty"
+          : "in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
         if (container !== undefined && !isRequested(container, name))
           ctx.invalid(
             'name',
             name,
             name.startsWith('claim:')
-              ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
+              ? `must match one of the container's resource claims ${claimFormat}`
               : "must match one of the container's resource requests",
           );
         ctx.check('resources', resourceStatus['resources'], health);
