@@ -291,6 +291,8 @@ export interface MemberApi {
   readonly operations: ClusterOperations;
   /** Asks each other member for its settings. It works without a quorum. */
   readPeerSettings(): Promise<readonly PeerSettings[]>;
+  /** Resolves when each earlier write of this member has been applied, or will not be sent again. */
+  finishWrites(): Promise<void>;
   readonly maintenance: NodeMaintenance;
   readonly auth: AuthAdmin;
   readonly hasLeader: boolean;

@@ -189,6 +189,16 @@ export class Proposals {
     });
   }
 
+  /** The result tells whether the commands that are pending now have been applied or rejected. */
+  trackPending(): () => boolean {
+    const list = (): readonly Waiter[] => [
+      ...this.#queue,
+      ...this.#proposed.values().flatMap(({ waiters }) => waiters),
+    ];
+    const earlier = new Set(list());
+    return () => !list().some((waiter) => earlier.has(waiter));
+  }
+
   leaderChanged(): void {
     this.#leaderEpoch++;
     this.#forwards = 0;

@@ -345,6 +345,14 @@ export class Replica {
     outbox.send([{ type: 'snapshot', from: this.identity.memberId, to, term: 0, snapshot }]);
   }
 
+  /** See `MemberApi.finishWrites`. */
+  async finishWrites(): Promise<void> {
+    // A command that was lost on its way to the leader is sent again after an election.
+    const areSettled = this.#components.proposals.trackPending();
+    while (!areSettled()) await sleep(this.#deps.clock, this.#options.heartbeatMs);
+    await this.propose({ type: 'txn', txn: barrierTxn });
+  }
+
   /**
    * Deletes the WAL files that hold the entries so far. A leader first waits until each follower has
    * those entries, because the follower would otherwise need a snapshot.

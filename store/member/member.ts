@@ -257,6 +257,10 @@ export class Member implements MemberApi {
     return readPeerSettings(this.#deps);
   }
 
+  finishWrites(): Promise<void> {
+    return this.#deps.replica.finishWrites();
+  }
+
   onLeaderChange(listener: (leader: bigint) => void): () => void {
     const { replica } = this.#deps;
     return replica.onStateChange(() => {

@@ -90,7 +90,12 @@ export class SimulatedDisk {
 
   /** Schedules `fault` for one of the next `withinOperations` operations that it applies to. */
   plan(fault: DiskFault, withinOperations: number): void {
-    this.#planned = { fault, operationsLeft: this.#options.random.integer(withinOperations) };
+    this.planAt(fault, this.#options.random.integer(withinOperations));
+  }
+
+  /** Schedules `fault` for exactly one operation, of which the next has the number 0. */
+  planAt(fault: DiskFault, operation: number): void {
+    this.#planned = { fault, operationsLeft: operation };
   }
 
   /** Cancels the scheduled fault and restores normal latency. */
@@ -108,6 +113,11 @@ export class SimulatedDisk {
     this.#dirHistory = [this.#dir];
     for (const inode of this.#dir.values()) inode.losePower(() => random.chance(share));
     for (const inode of this.#dir.values()) inode.durable.copy(inode.cached);
+  }
+
+  /** Returns the bytes of all files, as Latin-1 text in which a test can search. */
+  readAll(): string {
+    return Buffer.concat([...this.#dir.values()].map(({ cached }) => cached)).toString('latin1');
   }
 
   /** Returns one process's view of the disk, which becomes unusable when the process dies. */

@@ -5,13 +5,15 @@ import type { KeyPair } from '../../../apiserver/pki/certificates.ts';
 import { readFileIfExists, savePair, writePrivate } from '../../../apiserver/pki/pki.ts';
 import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.ts';
 import { syncPath } from '../../../runtime/files/sync-path.ts';
-import { barrierTxn } from '../../../store/index.ts';
 import { peerCasPath } from '../certs/member-tls.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { KeyUsers } from './key-users.ts';
 import type { KeyTask, SharedKeys } from './keyring.ts';
 
-export interface MemberStepDeps extends Pick<ServerContext, 'store' | 'snapshots' | 'peerTls'> {
+export interface MemberStepDeps extends Pick<
+  ServerContext,
+  'store' | 'node' | 'snapshots' | 'peerTls'
+> {
   readonly dataDir: string;
   readonly keyUsers: KeyUsers;
   readonly onKeptFiles: (paths: readonly string[]) => void;
@@ -23,7 +25,7 @@ export async function performStep(
   deps: MemberStepDeps,
   caches: Pick<WatchCacheManager, 'dispatched'>,
 ): Promise<void> {
-  const { store, snapshots, peerTls, keyUsers } = deps;
+  const { store, node, snapshots, peerTls, keyUsers } = deps;
   switch (task.step) {
     case 'trust':
       if (ca) await trustBothCas(ca, deps);
@@ -46,8 +48,8 @@ export async function performStep(
       return;
     }
     case 'rewrite':
-      // The writes that this member has encrypted with the previous key precede this one.
-      await store.txn(barrierTxn);
+      // A write with the previous key must not be committed after the leader has rewritten the Secrets.
+      await node?.finishWrites();
       return;
     case 'compact':
       // A compaction beyond the watch cache would end all watches.
