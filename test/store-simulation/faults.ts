@@ -1,8 +1,10 @@
 // Injects and heals faults at random times. Each run draws a subset of fault kinds and a frequency,
 // because a few kinds at a time find more bugs than all kinds at once.
 import type { MemberId } from '../../store/consensus/raft/message.ts';
+import { StoreError } from '../../store/errors.ts';
 import { isCompleteHistoryId } from '../../store/state/history-id.ts';
 import type { Cluster } from './cluster.ts';
+import { diskErrorOf } from './disk.ts';
 import type { Machine } from './machine.ts';
 import { changeOf } from './members.ts';
 import { lagOf } from './node.ts';
@@ -126,6 +128,8 @@ export const faultKinds = Object.keys(kinds) as FaultKind[];
 export interface FaultOptions {
   readonly kinds: readonly FaultKind[];
   readonly everyMs: number;
+  /** Whether a member starts `discardLog` shortly before each fault. */
+  readonly discardsLogs?: boolean;
 }
 
 export class Faults {
@@ -299,10 +303,25 @@ export class Faults {
   }
 
   #scheduleNext(): void {
-    this.#world.schedule(this.random.between(0.2, 1.8) * this.#options.everyMs, () => {
+    const delayMs = this.random.between(0.2, 1.8) * this.#options.everyMs;
+    if (this.#options.discardsLogs)
+      this.#world.schedule(delayMs - this.random.between(0, 40), () => {
+        if (!this.#isOver) this.#discardLog();
+      });
+    this.#world.schedule(delayMs, () => {
       if (this.#isOver) return;
       this.#inject();
       this.#scheduleNext();
+    });
+  }
+
+  #discardLog(): void {
+    const life = this.pick()?.life;
+    this.#world.trace('a member discards its log');
+    life?.node?.replica.discardLog().catch((error: unknown) => {
+      // The caller repeats the call after a StoreError, and a disk error ends the process.
+      const isExpected = error instanceof StoreError || diskErrorOf(error) !== '';
+      if (life.process.isAlive && !isExpected) this.#world.fail(error);
     });
   }
 

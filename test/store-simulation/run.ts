@@ -21,6 +21,8 @@ export interface RunOptions {
   readonly chaosMs: number;
   readonly clients: number;
   readonly watchers: number;
+  /** A run with an odd seed then also calls `discardLog`. That changes the course of the run. */
+  readonly discardsLogs?: boolean;
   readonly print?: (line: string) => void;
   /** Overrides settings that are otherwise drawn from the seed. */
   readonly focus?: Focus;
@@ -50,7 +52,7 @@ export interface RunResult {
 }
 
 export const shortRun: RunOptions = { chaosMs: 2_500, clients: 3, watchers: 2 };
-export const longRun: RunOptions = { chaosMs: 20_000, clients: 5, watchers: 4 };
+export const longRun: RunOptions = { chaosMs: 20_000, clients: 5, watchers: 4, discardsLogs: true };
 
 const maxDrift = 0.05;
 /** The longer TTL exercises lease checkpoints. */
@@ -113,7 +115,8 @@ class Simulation {
     if (focus.network) this.#cluster.network.faults = focus.network;
     world.trace(`${initialMembers} initial members; ${kinds.join(', ')}; each ${everyMs} ms`);
     this.#cluster.startAll();
-    this.#faults = new Faults(world, this.#cluster, { kinds, everyMs });
+    const discardsLogs = options.discardsLogs === true && seed % 2 === 1;
+    this.#faults = new Faults(world, this.#cluster, { kinds, everyMs, discardsLogs });
     const deps = {
       world,
       access: this.#cluster,

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -47,6 +48,36 @@ describe('LMDB backend defragmentation', () => {
     expect(opened.fileBytes()).toBeLessThan(before / 4);
     expect(opened.fileBytes()).toBe(fs.statSync(join(dir, 'db')).size);
     expect(countIn(opened)).toBe(100);
+  });
+
+  it('leaves no bytes of deleted or replaced values of any size if it erases', async () => {
+    backend = await openLmdbBackend(dir);
+    // These sizes cover values inside a page, on one overflow page and on several.
+    const sizes = [20, 100, 700, 1900, 2100, 4000, 4100, 9000, 70_000];
+    // The random bytes keep the text from being compressed.
+    const valueOf = (text: string, sizeBytes: number): Buffer => {
+      const bytes = randomBytes(sizeBytes);
+      for (let offset = 0; offset < sizeBytes; offset += 500) bytes.write(text, offset);
+      return bytes;
+    };
+    const writesOf = (from: number, text: string, shift = 0): BackendWrite[] =>
+      Array.from({ length: 45 }, (_, i) => ({
+        bucket: 'key',
+        key: key(from + i),
+        value: valueOf(text, sizes[(i + shift) % sizes.length]),
+      }));
+    // LMDB writes a smaller value over one of the same commit, whose rest even a copy of pages keeps.
+    const current = writesOf(0, 'current', sizes.length - 1);
+    await backend.commit([...writesOf(0, 'password'), ...current, ...writesOf(45, 'password')]);
+    await remove(backend, 45, 45);
+    const listFilesWithOldValues = (): string[] =>
+      fs.readdirSync(dir).filter((name) => fs.readFileSync(join(dir, name)).includes('password'));
+    expect(listFilesWithOldValues()).toEqual(['db']);
+    await backend.defragment(true);
+    expect(listFilesWithOldValues()).toEqual([]);
+    expect(countIn(backend)).toBe(current.length);
+    for (const write of current)
+      expect(Buffer.compare(backend.get('key', write.key), write.value)).toBe(0);
   });
 
   it('leaves files readable only by their owner', async () => {

@@ -286,6 +286,66 @@ describe('scheduled snapshots', () => {
   });
 });
 
+describe('replaceAll', () => {
+  const unlabeled = (suffix: string): string => `snapshot-20260101T000000.000Z-${suffix}`;
+  const addFiles = (...names: string[]): void => {
+    mkdirSync(snapshots, { recursive: true });
+    for (const name of names) writeFileSync(join(snapshots, name), '');
+  };
+
+  it("keeps only a new snapshot of this member's, and those of other writers", async () => {
+    const running = schedule(3);
+    for (const minutes of [0, 10]) await advance(running, minutes);
+    addFiles('snapshot-20260101T000000.000Z-0123456789ab-r1.db');
+    await running.replaceAll();
+    await running.stop();
+    expect(files()).toEqual([unlabeled('r1.db'), 'snapshot-20261122T102500.250Z-r4.db']);
+  });
+
+  it('does not keep a snapshot that was in progress, which may have the earlier data', async () => {
+    const running = schedule();
+    void running.run();
+    await running.replaceAll();
+    await running.stop();
+    expect(files()).toEqual(['snapshot-20261122T101500.250Z-r3.db']);
+  });
+
+  it('deletes nothing if the new snapshot fails', async () => {
+    addFiles(unlabeled('r1.db'));
+    const running = schedule(3);
+    for (const minutes of [0, 10]) await advance(running, minutes);
+    const before = files();
+    failure = new Error('ENOSPC');
+    await expect(running.replaceAll()).rejects.toThrow('a new snapshot cannot be saved in');
+    await running.stop();
+    expect(before).toHaveLength(3);
+    expect(files()).toEqual(before);
+  });
+
+  it('deletes nothing if the member stops meanwhile', async () => {
+    const running = schedule(3);
+    for (const minutes of [0, 10]) await advance(running, minutes);
+    const before = files();
+    const outcome = running.replaceAll().catch(({ name }) => name);
+    await running.stop();
+    expect(await outcome).toBe('AbortError');
+    expect(files()).toEqual(expect.arrayContaining(before));
+  });
+
+  it.each([
+    ['the data directory', 'snapshots', ['r1.db.gz', 'r7.db']],
+    ['another directory', 'shared', ['r1.db', 'r1.db.gz', 'r1.db.part', 'r7.db']],
+  ])('deletes only the files of 0.12.0 that are its own, in %s', async (_title, name, kept) => {
+    snapshots = join(dir, name);
+    addFiles(...['r1.db', 'r1.db.gz', 'r1.db.part', 'r7.db'].map(unlabeled));
+    const listsThisMember = (path: string): boolean => !/r7\.db$|part$/.test(path);
+    const running = schedule(2, () => false, listsThisMember);
+    await running.replaceAll();
+    await running.stop();
+    expect(files()).toEqual([...kept.map(unlabeled), 'snapshot-20261122T101500.250Z-r2.db']);
+  });
+});
+
 it('a retry on a full disk does not read the database, until its size may have changed', async () => {
   let reads = 0;
   const snapshot = async (signal) => {
