@@ -115,6 +115,37 @@ describe('servers that share a store', () => {
     expect(known).toEqual([other.certificate, next.certificate]);
   });
 
+  it("withdraw a lost server's CA when one restarts with a new CA, and publish theirs again", async () => {
+    const shared = store();
+    const [stolen, next, lost, running] = ['stolen', 'next', 'lost', 'running'].map((name) =>
+      createTestCa(name),
+    );
+    const [dataDir, end] = [join(tempDir, 'beside a lost server'), new AbortController()];
+    await share(shared, lost, undefined, undefined, { signal: end.signal });
+    await share(shared, stolen, undefined, undefined, { dataDir, signal: end.signal });
+    let known = await share(shared, running, (all) => (known = all));
+    end.abort();
+    await passMinutes(1);
+    expect(known).toContain(lost.certificate);
+    let own = await share(shared, next, (all) => (own = all), undefined, { dataDir });
+    await passMinutes(1);
+    expect(own).toEqual([next.certificate, running.certificate]);
+    expect(known).toEqual([running.certificate, next.certificate]);
+    const everything = { key: Uint8Array.of(0), end: Uint8Array.of(0) };
+    expect(new Set(leasesOf(await shared.range(everything)))).toEqual(new Set([0n]));
+  });
+
+  it("keep a stopped server's CA when one restarts with the same CA", async () => {
+    const shared = store();
+    const [own, stopped] = [createTestCa('own'), createTestCa('stopped')];
+    const [dataDir, end] = [join(tempDir, 'unchanged'), new AbortController()];
+    await share(shared, stopped, undefined, undefined, { signal: end.signal });
+    await share(shared, own, undefined, undefined, { dataDir, signal: end.signal });
+    end.abort();
+    const known = await share(shared, own, undefined, undefined, { dataDir });
+    expect(known).toEqual([own.certificate, stopped.certificate]);
+  });
+
   it('withdraw nothing under one prefix when they start with another', async () => {
     const shared = store();
     const [own, next, other] = ['own', 'next', 'other'].map((name) => createTestCa(name));

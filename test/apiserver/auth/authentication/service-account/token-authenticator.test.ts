@@ -17,13 +17,14 @@ function createKey(namedCurve) {
 const keys = ['P-256', 'P-384', 'P-521'].map(createKey);
 const invalidated = 'service account token has been invalidated';
 
-let fixture, tokens, account, labelWrites;
+let fixture, tokens, account, labelWrites, keySet;
 beforeEach(async () => {
   fixture = await new RestFixture().open();
   [tokens, labelWrites] = [fixture.deps.accountTokens, []];
+  keySet = { signing: keys[0], all: keys };
   const lookup = createEntryGetter(fixture.deps.resources, fixture.deps.caches);
   tokens.open(
-    () => ({ signing: keys[0], all: keys }),
+    () => keySet,
     (plural, path) => lookup({ group: '', version: 'v1', plural }, path),
     async (_secret, labels) => labelWrites.push(...Object.values(labels)),
   );
@@ -63,6 +64,28 @@ async function verdictOf(token, audiences) {
   if (result === undefined) return 'unknown';
   return result.type === 'user' ? 'valid' : result.message;
 }
+
+describe('a token whose signature is cached', () => {
+  const withdrawFirstKey = () => (keySet = { signing: keys[1], all: keys.slice(1) });
+
+  it('is refused as soon as its key is withdrawn, unlike that of another key', async () => {
+    const withdrawn = await issue({});
+    const other = await reissue(withdrawn, {}, keys[1]);
+    expect([await verdictOf(withdrawn), await verdictOf(other)]).toEqual(['valid', 'valid']);
+    withdrawFirstKey();
+    expect(await tokens.authenticate(withdrawn)).toMatchObject({ type: 'refused' });
+    expect(await verdictOf(other)).toBe('valid');
+  });
+
+  it('is refused later if its key was withdrawn during the verification', async () => {
+    const token = await issue({});
+    const verifying = tokens.authenticate(token);
+    await Promise.resolve();
+    withdrawFirstKey();
+    expect(await verifying).toMatchObject({ type: 'user' });
+    expect(await tokens.authenticate(token)).toMatchObject({ type: 'refused' });
+  });
+});
 
 describe('a bound token', () => {
   it.each([
@@ -207,10 +230,8 @@ it('no token is issued or recognized before the keys are loaded', async () => {
 it('a signature is verified again after ten seconds', async () => {
   const token = await issue();
   await verdictOf(token);
-  tokens.open(
-    () => ({ all: [] }),
-    () => ({ metadata: account }),
-  );
+  // A change in place keeps the cache, and so shows when the signature is checked.
+  keySet.all = [];
   expect(await verdictOf(token)).toBe('valid');
   fixture.clock.advance(10_001);
   expect(await verdictOf(token)).toBe('invalid signature, no keys found');
