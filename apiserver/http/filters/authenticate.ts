@@ -28,6 +28,12 @@ export const authenticate =
   };
 
 /**
+ * Go's x/net/websocket must send some Origin, and its users give an arbitrary one. A page cannot set
+ * the User-Agent of a WebSocket, so client-go's format shows that the client is not a browser.
+ */
+const clientGoAgent = /^\S+ \(\w+\/\w+\) kubernetes\//;
+
+/**
  * Prevents cross-site WebSocket hijacking. A browser lets any page open a WebSocket with the user's
  * client certificate, or with the cookie that a front proxy checks, but a page must know a token to
  * send it. An http:// origin is not trusted, because a network attacker could forge it. A proxy
@@ -40,6 +46,8 @@ function identify(
   const { socket } = request;
   const { origin, host = '' } = request.headers;
   if (response.upgrade === undefined || origin === undefined || origin === `https://${host}`)
+    return authenticator.identify(socket, request);
+  if (clientGoAgent.test(request.headers['user-agent'] ?? ''))
     return authenticator.identify(socket, request);
   const identity = authenticator.identifyByToken(socket, request);
   if (identity !== undefined) return identity;

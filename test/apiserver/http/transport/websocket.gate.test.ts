@@ -266,6 +266,8 @@ it('a request from another origin has the identity of its token, never of its ce
     return JSON.parse((await response.toArray()).join('')).message;
   };
   expect(await refusal(certificate)).toContain(`Origin "${origin}" needs a bearer token`);
+  const browser = { 'User-Agent': 'Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Firefox/140.0' };
+  expect(await refusal({ ...certificate, headers: browser })).toContain('needs a bearer token');
   expect(await refusal({ ...certificate, ...token })).toContain('serviceaccount:default:page');
   await client.create({
     apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -276,6 +278,17 @@ it('a request from another origin has the identity of its token, never of its ce
   });
   await client.create(configMap('a'));
   const socket = openSocket(cluster, watchPath, [], { origin, ...token });
+  expect(JSON.parse(String((await once(socket, 'message'))[0])).type).toBe('ADDED');
+  socket.terminate();
+});
+
+it('a request of client-go has the identity of its certificate, whatever its Origin', async () => {
+  const cluster = await start({ objects: [configMap('a')] });
+  const socket = openSocket(cluster, watchPath, [], {
+    origin: 'http://localhost',
+    headers: { 'User-Agent': 'tool/v1.36.4 (linux/amd64) kubernetes/bb826b1' },
+    ...credentialsOf(cluster.kubeconfig),
+  });
   expect(JSON.parse(String((await once(socket, 'message'))[0])).type).toBe('ADDED');
   socket.terminate();
 });
