@@ -1,7 +1,8 @@
 # The stages of .ci/run. The function stage_NAME is the stage NAME, which can also run alone,
 # because it installs and builds what it needs. The GitHub workflow runs each stage as a job.
 
-# Both tiers use fixed seeds, so that only a change can make them fail. `explore` is in neither.
+# Both tiers use fixed seeds, so that only a change can make them fail. `explore` and
+# `conformance` are in neither.
 
 # The gate has every test file but those named *.full.test.ts.
 gate_stages=(lint tests gate-tests browser-sample first-start release-sample examples-sample)
@@ -204,6 +205,13 @@ stage_seeded-tests() {
   files=$(node test/support/list-seeded-tests.ts)
   # shellcheck disable=SC2086 # Each line is a path.
   npm test --silent -- $files --maxWorkers="$(count_cores)"
+}
+
+# Kubernetes' own suite. No package has its programs, so they come from KUBE_BIN_DIR.
+stage_conformance() {
+  need_packages ip
+  build
+  node test/conformance/main.ts
 }
 
 # A failure here is a finding, which may have nothing to do with the last change.
