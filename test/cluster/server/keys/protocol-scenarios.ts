@@ -244,4 +244,19 @@ export function defineProtocolTests(seed: number): void {
     expect((await simulation.settle(store.range({ key }))).count).toBe(0);
     expect((await readKeyring(store, 'local')).keyring).toBeUndefined();
   });
+
+  test('no member uses a new CA or key while one that is cut off lacks it', async (simulation) => {
+    await encrypt(simulation);
+    const task = await startCommand(simulation, 'replace');
+    const readStep = () => simulation.keyrings.at(-1).task?.step;
+    for (const step of ['trust', 'distribute']) {
+      // The leader has only just proposed the keyring with the new key.
+      await simulation.until(() => readStep() === step);
+      simulation.cutOff(simulation.follower);
+      await simulation.runFor(4_000);
+      expect(readStep()).toBe(step);
+      simulation.network.heal();
+    }
+    await task.expectFinished();
+  });
 }
