@@ -105,6 +105,8 @@ export const toOwnKey = (
     await updateRecord(options, pem, withdrawAll);
     await publish(options, pem);
   },
+  publish: () =>
+    deferWhileAlarmed(taskOf(options), () => publish(options, options.getOwnPem()), options),
 });
 
 /** The data directory records what was published, so that a restart can withdraw a replaced key. */

@@ -10,6 +10,8 @@ export interface OwnKey {
   readonly describe: () => OwnKeyFacts;
   /** Reads the key's file again, and withdraws all other published keys of its type. */
   readonly reload: () => Promise<void>;
+  /** Does nothing if the key is already published. */
+  readonly publish: () => Promise<void>;
 }
 
 export class KeyUsers {
@@ -24,6 +26,10 @@ export class KeyUsers {
   /** All keys switch together, so that an old credential of one type cannot obtain a new one. */
   async reloadKeys(): Promise<void> {
     await Promise.all(this.keys.map((key) => key.reload()));
+  }
+
+  async publishKeys(): Promise<void> {
+    await Promise.all(this.keys.map((key) => key.publish()));
   }
 
   async endSessions(): Promise<void> {

@@ -39,6 +39,8 @@ export async function performStep(
       }
       return;
     case 'revoke': {
+      // The watch of the published keys does this too, but a reconnection can drop its write.
+      await keyUsers.publishKeys();
       await trustOnlyOwnCa(deps);
       peerTls?.reconnect();
       await keyUsers.endSessions();
