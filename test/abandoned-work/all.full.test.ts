@@ -3,10 +3,11 @@ import {
   embeddedStoreOperations,
   etcdOperations,
   externalEtcdOperations,
+  keyOperations,
   kubernetesOperations,
   testClusterOperations,
 } from './operations.ts';
-import { setUpServer, setUpTestCluster } from './set-up.ts';
+import { setUpManagedKeys, setUpServer, setUpTestCluster } from './set-up.ts';
 import { describeAbandonedWork } from './suite.ts';
 
 describeAbandonedWork('the Kubernetes API', setUpServer, kubernetesOperations);
@@ -14,6 +15,7 @@ describeAbandonedWork('the embedded store', setUpServer, {
   ...etcdOperations,
   ...embeddedStoreOperations,
 });
+describeAbandonedWork('the keys commands', setUpManagedKeys, keyOperations);
 describeAbandonedWork('a test cluster', setUpTestCluster, testClusterOperations);
 
 let etcd;

@@ -7,6 +7,7 @@ import { TestServer } from '../support/servers/running-server.ts';
 import {
   embeddedStoreOperations,
   etcdOperations,
+  keyOperations,
   kubernetesOperations,
   testClusterOperations,
 } from './operations.ts';
@@ -14,6 +15,7 @@ import {
 const rows = Object.values({
   ...kubernetesOperations,
   ...embeddedStoreOperations,
+  ...keyOperations,
   ...testClusterOperations,
 });
 const missing = (required, tested) => required.filter((name) => !tested.includes(name));

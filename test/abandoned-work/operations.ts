@@ -1,7 +1,7 @@
 // The table of long operations. endings.ts runs each row on each of its protocols, with each ending.
 import { host } from '../support/mock-servers/converted-hosts.ts';
 import { configMap } from '../support/objects/objects.ts';
-import { until } from '../support/until.ts';
+import { until, untilEqual } from '../support/until.ts';
 import { largeBytes, type Backend } from './backend.ts';
 import { gatewayPathOf, protocols } from './protocols.ts';
 import { aggregated, core, hosts, large, leaseId, writeRevisions } from './set-up.ts';
@@ -241,6 +241,56 @@ export const kubernetesOperations: Table = {
 
 export const embeddedStoreOperations: Table = {
   'snapshot through the API port': download('/store/v1/snapshot', as('admin'), ['store-routes.ts']),
+};
+
+const undecryptable =
+  '/registry/secrets/default/unreadable cannot be decrypted. See "An encryption key is lost" in docs/guides/troubleshoot.md';
+
+const readRunningCommand = async (server) => (await server.api('GET', '/store/v1/keys')).running;
+
+/** Starts a `keys` command, which cannot finish while a Secret cannot be decrypted. */
+const holdKeysCommand = (command) => async (server) => {
+  const key = btoa('/registry/secrets/default/unreadable');
+  await server.etcd('/v3/kv/put', { key, value: btoa('k8s:enc:aesgcm:v1:unknown:') });
+  const { members } = await server.api('GET', '/store/v1/keys');
+  const path = `/store/v1/keys/${command}?member=${members[0].id}`;
+  const call = await protocols['HTTP/1.1'].open(server, {
+    method: 'POST',
+    path,
+    headers: as('admin'),
+  });
+  // `replace` ends the other requests, so a poll can fail.
+  const readDetail = () => readRunningCommand(server).then((running) => running?.detail, String);
+  await untilEqual(readDetail, undecryptable);
+  call.socket.destroy();
+  return async () => {
+    await server.etcd('/v3/kv/deleterange', { key });
+    await untilEqual(() => readRunningCommand(server), null);
+  };
+};
+
+const followsKeysCommand = (method, name, command) => ({
+  over: http,
+  request: { method, path: `/store/v1/keys/${name}`, headers: as('admin') },
+  block: holdKeysCommand(command),
+  endedBy: 'client',
+  hasNoTimeout: true,
+});
+
+/** These compact the history, so they need a server of their own. */
+export const keyOperations: Table = {
+  'progress without a keys command': {
+    over: http,
+    request: { path: '/store/v1/keys/progress', headers: as('admin') },
+    covers: ['key-routes.ts'],
+  },
+  'progress of keys encrypt': followsKeysCommand('GET', 'progress', 'encrypt'),
+  'keys encrypt': followsKeysCommand('POST', 'encrypt', 'encrypt'),
+  // A second POST would start another replacement. `block` abandons the first.
+  'progress of keys replace': {
+    ...followsKeysCommand('GET', 'progress', 'replace'),
+    fills: 'the index of the store, with a marker for each withdrawn key',
+  },
 };
 
 async function pauseEtcd({ externalEtcd }) {

@@ -5,6 +5,7 @@ import { root } from '../support/certificates/ca-hierarchy.ts';
 import { hostCrd } from '../support/mock-servers/converted-hosts.ts';
 import { freePorts } from '../support/network/free-ports.ts';
 import { configMap, namespace, pod } from '../support/objects/objects.ts';
+import { runCommand } from '../support/servers/server-process.ts';
 import { until } from '../support/until.ts';
 import { largeBytes } from './backend.ts';
 
@@ -113,6 +114,14 @@ export async function setUpTestCluster(server) {
   const stdout = 'x'.repeat(largeBytes / 3);
   await server.api('POST', '/test-controls/v1/exec-rules', { stdout });
   await logInToConsole(server);
+  await startCaches(server);
+}
+
+export async function setUpManagedKeys(server) {
+  await start(server, await embeddedStoreFlags(server));
+  const kubeconfig = `--kubeconfig=${join(server.directory, 'kubeconfig')}`;
+  await runCommand(['snapshot', 'key', kubeconfig]);
+  await server.api('POST', '/store/v1/keys/encrypt');
   await startCaches(server);
 }
 
