@@ -1,7 +1,11 @@
 // Starts a cluster and its load balancer on machines, with the commands of the manual.
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sectionCommands } from '../../docs/run-procedure.ts';
+import { onTestFinished } from '../../support/cleanup.ts';
+import { buildEarlier } from '../../support/programs/earlier-build.ts';
 import { until } from '../../support/until.ts';
 import { balancerAddress } from './machines.ts';
 
@@ -50,4 +54,27 @@ export async function formCluster([a, ...others], ...common) {
   const token = await a.frontdesk(...createToken.split(' ').slice(1));
   for (const machine of others) await machine.serve(flagsOf(machine));
   return flagsOf;
+}
+
+/** Resolves to whether a port sends anything to a client with this certificate, or in clear text. */
+export async function isAdmitted(hub, address, port, pair) {
+  const script = `
+    const options = { ...JSON.parse(process.argv[1]), host: '${address}', port: ${port} };
+    const socket = (options.ALPNProtocols ? tls : net).connect(options);
+    socket.write('PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n');
+    // The fourth byte of a SETTINGS frame is 4, which tells it from a TLS alert.
+    socket.on('error', () => {}).once('data', (data) => { console.log(data[3] === 4); socket.destroy(); });`;
+  const options = pair
+    ? { cert: pair.certificate, key: pair.key, rejectUnauthorized: false, ALPNProtocols: ['h2'] }
+    : {};
+  return (await hub.run(process.execPath, '-e', script, JSON.stringify(options))) === 'true';
+}
+
+/** Returns the main module of an earlier release, which is deleted when the test ends. */
+export function buildRelease(commit) {
+  const cwd = fs.mkdtempSync(join(tmpdir(), 'frontdesk-release-'));
+  onTestFinished(() => fs.rmSync(cwd, { recursive: true }));
+  const main = buildEarlier(commit, cwd);
+  execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
+  return main;
 }

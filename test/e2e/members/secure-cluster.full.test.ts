@@ -1,7 +1,6 @@
 // Three machines behind HAProxy, with the commands of the manual.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createPeerCertificate } from '../../../apiserver/pki/certificates.ts';
@@ -10,13 +9,14 @@ import { saveReceivedCa, validity } from '../../../apiserver/pki/pki.ts';
 import { systemTimeMs } from '../../../runtime/time/clock.ts';
 import { lastRelease } from '../../release/releases.ts';
 import { createClusterCa, issueNonMembers } from '../../support/certificates/cluster-ca.ts';
-import { onTestFinished } from '../../support/cleanup.ts';
 import { itNeeding } from '../../support/needing.ts';
-import { buildEarlier, hasHistory } from '../../support/programs/earlier-build.ts';
+import { hasHistory } from '../../support/programs/earlier-build.ts';
 import { until, untilEqual } from '../../support/until.ts';
 import {
+  buildRelease,
   electionTimeoutFlag,
   formCluster,
+  isAdmitted,
   isBalancedTo,
   startBalancer,
 } from './machine-cluster.ts';
@@ -53,30 +53,8 @@ function startWriter(hub, [a]) {
 
 const noneFailed = JSON.stringify({ failures: [], lost: 0 });
 
-/** Resolves to whether a port sends anything to a client with this certificate, or in clear text. */
-async function isAdmitted(hub, address, port, pair) {
-  const script = `
-    const options = { ...JSON.parse(process.argv[1]), host: '${address}', port: ${port} };
-    const socket = (options.ALPNProtocols ? tls : net).connect(options);
-    socket.write('PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n');
-    // The fourth byte of a SETTINGS frame is 4, which tells it from a TLS alert.
-    socket.on('error', () => {}).once('data', (data) => { console.log(data[3] === 4); socket.destroy(); });`;
-  const options = pair
-    ? { cert: pair.certificate, key: pair.key, rejectUnauthorized: false, ALPNProtocols: ['h2'] }
-    : {};
-  return (await hub.run(process.execPath, '-e', script, JSON.stringify(options))) === 'true';
-}
-
 /** 0.11.0 is the last release whose members used clear text off loopback. */
 const clearTextRelease = 'ae6c99b95';
-
-function buildRelease(commit) {
-  const cwd = fs.mkdtempSync(join(tmpdir(), 'frontdesk-release-'));
-  onTestFinished(() => fs.rmSync(cwd, { recursive: true }));
-  const main = buildEarlier(commit, cwd);
-  execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
-  return main;
-}
 
 /** Starts an earlier release with a kubeconfig for --join. Without peer flags, it uses clear text. */
 async function formOldCluster(commit, hub, machines, peerFlagsOf) {
