@@ -48,8 +48,12 @@ export async function enterStep(
       );
       return { keyring, shared: { encryptionKeys }, otherOps };
     }
-    case 'distribute':
-      return { keyring, shared: { encryptionKeys: [generateKey(clock), ...encryptionKeys] } };
+    case 'distribute': {
+      // A task that was superseded in this step has left a key that never encrypted anything.
+      const hasUnusedKey = encryptionKeys[0]?.name !== keyring.writeKey;
+      const used = encryptionKeys.slice(hasUnusedKey ? 1 : 0);
+      return { keyring, shared: { encryptionKeys: [generateKey(clock), ...used] } };
+    }
     case 'rewrite':
       return { keyring: { ...keyring, writeKey: encryptionKeys[0]?.name }, shared };
     case 'compact': {
