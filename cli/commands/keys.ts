@@ -5,6 +5,7 @@ import { describeFailure } from '../../client/describe-failure.ts';
 import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.ts';
 import { oneOf } from '../../cluster/flags/parser/value-parsers.ts';
 import { parseArguments, UsageError } from '../../runtime/options/flag-parser.ts';
+import { keepProcessAlive } from '../../runtime/process/keep-process-alive.ts';
 import { printable } from '../../runtime/text/sanitize.ts';
 import { sleep, systemClock } from '../../runtime/time/clock.ts';
 import { clientFlags } from '../client/flags.ts';
@@ -110,7 +111,7 @@ async function runToEnd(
         `cannot follow the progress: ${failure}\nThe cluster goes on. To see whether it has finished, ` +
           "run frontdesk keys status with the kubeconfig in a member's data directory",
       );
-    await sleep(systemClock, reconnectIntervalMs);
+    await keepProcessAlive(sleep(systemClock, reconnectIntervalMs));
     await client.followKeyCommand(printer.show).catch(onError);
   }
   return printer.last;
