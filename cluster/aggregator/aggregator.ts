@@ -100,6 +100,11 @@ export class Aggregator implements AggregatedApis {
     await this.#informer.synced;
   }
 
+  /** A check is also when a backend's connections take a new client certificate. */
+  checkBackends(): void {
+    for (const server of this.#servers.values()) server.checkSoon();
+  }
+
   #register(name: string, spec: JsonObject | undefined): void {
     const server = this.#servers.get(name);
     if (spec === undefined || !isSet(spec, 'service') || this.#isReserved(name)) {

@@ -39,5 +39,8 @@ export async function startAggregation(
       : await retryUntilStoreAvailable(openCa, clock, starting),
   });
   await aggregator.start();
+  context.keyUsers?.onReplaced(() => {
+    aggregator.checkBackends();
+  });
   return { aggregator, controller: availabilityController(aggregator) };
 }

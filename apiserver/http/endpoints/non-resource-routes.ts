@@ -114,7 +114,9 @@ const guardStoreRoute =
     if (context.info.path !== snapshotPath)
       await requireAdministrator(context, deps.changes, 'operate the store');
     if (deps.member) return route(context, deps.member, deps);
-    throw badRequest('this server has no embedded store. With --etcd-servers, use etcdctl');
+    throw badRequest(
+      'this server has no embedded store. With --etcd-servers, use etcdctl for members and snapshots, and --encryption-provider-config for keys',
+    );
   };
 
 /** The route table also feeds the path index. */

@@ -172,7 +172,8 @@ const nextSteps = {
 } as const;
 
 function describeLateMember({ name, report }: ReportingMember): string {
-  if (typeof report === 'string')
+  if (report === 'too-old') return `${name} ${missingReportTexts[report]}`;
+  if (report === 'unreachable')
     return `${name} ${missingReportTexts[report]}. If it is lost, run frontdesk member remove`;
   return report.activity === undefined ? `waiting for ${name}` : `${name}: ${report.activity}`;
 }

@@ -164,7 +164,7 @@ async function refuseLostKeys(
   if (!areNeeded || encryption?.declaresKeysLost() === true) return areNeeded;
   throw new BootstrapError(
     `the Secrets are encrypted with a key that the cluster manages, but ${memberKeyPath(dataDir)} is missing or cannot open it. ` +
-      'Copy that file from a member of the cluster, or restore it with frontdesk recover --recovery-key. ' +
+      'Copy that file from a backup, or from the directory that frontdesk recover --data-dir=NEW --from=SNAPSHOT --recovery-key=FILE creates. ' +
       'See "An encryption key is lost" in docs/guides/troubleshoot.md',
   );
 }

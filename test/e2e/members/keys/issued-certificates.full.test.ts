@@ -84,7 +84,6 @@ it('after keys replace, the front proxy, the CSR signer and the published bundle
   expect(await a.run('keys', 'replace', '--yes')).toMatchObject({ code: 0 });
 
   await untilEqual(() => areTrusted(earlier), [false, false]);
-  // The front proxy takes its new certificate at the next availability check.
   await untilEqual(async () => areTrusted(await readProxyCertificates(clients)), [true, true]);
   const ca = admin.readPki('ca.crt');
   const user = await admin.issueCertificate();
