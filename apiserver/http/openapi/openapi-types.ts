@@ -27,14 +27,24 @@ const commonDefinitions: readonly SchemaName[] = [
   `${meta}.WatchEvent`,
 ];
 
+/** The responses of discovery and of /version, which no resource references. */
+export const discoveryDefinitions: readonly SchemaName[] = [
+  `${meta}.APIGroupList`,
+  `${meta}.APIResourceList`,
+  `${meta}.APIVersions`,
+  'io.k8s.apimachinery.pkg.version.Info',
+];
+
 /**
- * Returns the definitions that the resources reference, directly or transitively, sorted by name.
+ * Returns `extraNames` and the definitions that they and the resources reference, directly or
+ * transitively, sorted by name.
  */
 export async function definitionsFor(
   resources: readonly Resource[],
   types: TypeRegistry,
   release: Release,
   budget: ByteBudget,
+  extraNames: readonly SchemaName[] = [],
 ): Promise<ReadonlyMap<SchemaName, SchemaNode>> {
   const definitions = new Map<SchemaName, SchemaNode>();
   let visited = 0;
@@ -50,7 +60,7 @@ export async function definitionsFor(
     if (name !== undefined) visitName(name);
     for (const child of childrenOf(node)) visit(child);
   };
-  commonDefinitions.forEach(visitName);
+  [...commonDefinitions, ...extraNames].forEach(visitName);
   for (const resource of resources) {
     visitName(resource.schema);
     for (const { schema } of Object.values(resource.subresources))

@@ -28,7 +28,7 @@ import {
   type OperationBody,
 } from './openapi-operations.ts';
 import type { Parameter } from './openapi-parameters.ts';
-import { definitionsFor, TypeWriter } from './openapi-types.ts';
+import { definitionsFor, discoveryDefinitions, TypeWriter } from './openapi-types.ts';
 import { SwaggerEncoder } from './openapi-v2-protobuf.ts';
 import type {
   SwaggerHead,
@@ -100,7 +100,7 @@ export class OpenApiV2 {
   async #buildJson(): Promise<CachedDocument> {
     const budget = new ByteBudget();
     const resources = this.#resources.all();
-    const definitions = await definitionsFor(resources, this.#types, this.#release, budget);
+    const definitions = await this.#findDefinitions(resources, budget);
     const builder = new DocumentBuilder(budget);
     await builder.add(`${JSON.stringify(this.#head).slice(0, -1)},"paths":{`);
     await builder.addProperties(this.#paths(resources));
@@ -113,7 +113,7 @@ export class OpenApiV2 {
   async #buildProtobuf(): Promise<CachedDocument> {
     const budget = new ByteBudget();
     const resources = this.#resources.all();
-    const definitions = await definitionsFor(resources, this.#types, this.#release, budget);
+    const definitions = await this.#findDefinitions(resources, budget);
     const encoder = new SwaggerEncoder();
     const parts = {
       paths: await encodeEntries(this.#paths(resources), encoder.path, budget),
@@ -126,6 +126,13 @@ export class OpenApiV2 {
       for (const entry of parts[part]) await builder.add(entry);
     }
     return builder.finish(protobuf);
+  }
+
+  #findDefinitions(
+    resources: readonly Resource[],
+    budget: ByteBudget,
+  ): Promise<ReadonlyMap<SchemaName, SchemaNode>> {
+    return definitionsFor(resources, this.#types, this.#release, budget, discoveryDefinitions);
   }
 
   *#paths(resources: readonly Resource[]): Iterable<readonly [string, SwaggerPath]> {
