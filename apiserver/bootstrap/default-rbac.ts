@@ -52,14 +52,26 @@ function readTable(release: Release): RbacTable {
   const table = JSON.parse(readPackageFile(file)) as RbacTable;
   for (const [gate, added] of Object.entries(table.byGate)) {
     if (!isGateName(gate) || !release.isEnabled(gate)) continue;
-    for (const [name, rules] of Object.entries(added.clusterRoles)) {
-      const role = table.clusterRoles[name];
-      table.clusterRoles[name] = { ...role, rules: [...(role?.rules ?? []), ...rules] };
-    }
+    for (const [name, rules] of Object.entries(added.clusterRoles)) addRules(table, name, rules);
     Object.assign(table.clusterRoleBindings, added.clusterRoleBindings);
   }
   if (!release.hasRule(35)) limitToCoreEvents(table);
+  if (release.hasRule(37)) {
+    addRules(table, 'system:controller:node-controller', [
+      ['coordination.k8s.io', 'leases', 'read'],
+    ]);
+  } else if (release.isEnabled('StorageVersionMigrator')) {
+    // The earlier migrators use server-side apply, which can count as a create.
+    addRules(table, 'system:controller:storage-version-migrator-controller', [
+      ['*', '*', 'create,watch'],
+    ]);
+  }
   return table;
+}
+
+function addRules({ clusterRoles }: RbacTable, name: string, rules: readonly CompactRule[]): void {
+  const role = clusterRoles[name];
+  clusterRoles[name] = { ...role, rules: [...(role?.rules ?? []), ...rules] };
 }
 
 /** `view` and `edit` cover events.k8s.io only since 1.35 (kubernetes/kubernetes#133740). */

@@ -5,6 +5,7 @@ import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
 import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.ts';
 import type { MetricFamily } from '../../../runtime/metrics/metrics.ts';
 import { type Attributes, type Decision, type ResolvedRules, allowed } from './authorizer.ts';
+import { defaultRelease, type Release } from '../../releases/release.ts';
 import type { Mode } from './always-allow-deny.ts';
 
 /** An authorizer with its configured type and name, which also label its metrics. */
@@ -16,6 +17,8 @@ export interface NamedAuthorizer {
 
 interface CountedAuthorizer extends NamedAuthorizer {
   readonly decisions: { allowed: number; denied: number };
+  /** Precedes the authorizer's reason if it has no opinion. */
+  readonly reasonPrefix: string;
 }
 
 /** The reasons and errors collected from authorizers that had no opinion. */
@@ -32,8 +35,10 @@ export class UnionAuthorizer implements Mode {
    * Decision counters by type and name. They continue if an authorizer is removed and added again.
    */
   readonly #decisionCounts = new Map<string, CountedAuthorizer['decisions']>();
+  readonly #release: Release;
 
-  constructor(chain: readonly NamedAuthorizer[]) {
+  constructor(chain: readonly NamedAuthorizer[], release = defaultRelease) {
+    this.#release = release;
     this.replace(chain);
   }
 
@@ -43,7 +48,8 @@ export class UnionAuthorizer implements Mode {
       const id = `${authorizer.type} ${authorizer.name}`;
       const decisions = this.#decisionCounts.get(id) ?? { allowed: 0, denied: 0 };
       this.#decisionCounts.set(id, decisions);
-      return { ...authorizer, decisions };
+      const reasonPrefix = this.#release.hasRule(37) ? `${authorizer.name}: ` : '';
+      return { ...authorizer, decisions, reasonPrefix };
     });
   }
 
@@ -95,7 +101,7 @@ function authorizeChain(
   const onDecision = (decision: Decision): Decision | Promise<Decision> =>
     recordIfConclusive(current, decision)
       ? decision
-      : authorizeChain(chain, attributes, index + 1, addNoOpinion(noOpinions, decision));
+      : authorizeChain(chain, attributes, index + 1, addNoOpinion(noOpinions, current, decision));
   const decision = current.mode.authorize(attributes);
   return andThen(decision, onDecision);
 }
@@ -110,11 +116,16 @@ function recordIfConclusive(
   return allowed || isFinal;
 }
 
-const addNoOpinion = (noOpinions: NoOpinions, { reason, error }: Decision): NoOpinions =>
+const addNoOpinion = (
+  noOpinions: NoOpinions,
+  { reasonPrefix }: CountedAuthorizer,
+  { reason, error }: Decision,
+): NoOpinions =>
   reason === '' && error === undefined
     ? noOpinions
     : {
-        reasons: reason === '' ? noOpinions.reasons : [...noOpinions.reasons, reason],
+        reasons:
+          reason === '' ? noOpinions.reasons : [...noOpinions.reasons, reasonPrefix + reason],
         errors: error === undefined ? noOpinions.errors : [...noOpinions.errors, error],
       };
 

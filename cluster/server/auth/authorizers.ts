@@ -39,7 +39,7 @@ export interface OpenedAuthorizers {
 }
 
 export type AuthorizersDeps = ReloadDeps & {
-  /** Decides which permissions every node has. */
+  /** Decides which permissions every node has, and the form of a denial's reason. */
   readonly release?: Release;
 };
 
@@ -50,7 +50,7 @@ export async function openAuthorizers(
 ): Promise<OpenedAuthorizers> {
   const factory = new AuthorizerFactory(config, deps);
   const { modes, configFile } = config;
-  const authorizer = new UnionAuthorizer([]);
+  const authorizer = new UnionAuthorizer([], deps.release);
   const families: (() => readonly MetricSource[])[] = [() => authorizer.families()];
   let specsInUse: readonly AuthorizerSpec[] = [];
   const use = async (specs: readonly AuthorizerSpec[]): Promise<void> => {

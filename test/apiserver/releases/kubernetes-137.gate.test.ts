@@ -280,3 +280,26 @@ it('the default release publishes no field that a newer one added', async () => 
   // A higher count means that a new field has no row in apiserver/releases/features.ts.
   expect(fields).toHaveLength(2414);
 });
+
+it.each([
+  ['node-controller', 'list', 'coordination.k8s.io', 'leases', true],
+  ['storage-version-migrator-controller', 'patch', '', 'secrets', true],
+  [
+    'storage-version-migrator-controller',
+    'get',
+    'apiextensions.k8s.io',
+    'customresourcedefinitions',
+    true,
+  ],
+  ['storage-version-migrator-controller', 'create', '', 'secrets', false],
+])(
+  'whether %s may %s %s/%s is false in 1.36, and %s in 1.37',
+  async (name, verb, group, resource, isAllowed) => {
+    const user = `system:serviceaccount:kube-system:${name}`;
+    const spec = { user, resourceAttributes: { verb, group, resource } };
+    const reviews = await inBoth((api) =>
+      api.post('/apis/authorization.k8s.io/v1/subjectaccessreviews', { spec }),
+    );
+    expect(reviews.map(({ json }) => json.status.allowed)).toEqual([false, isAllowed]);
+  },
+);

@@ -4,6 +4,7 @@ import {
 } from '../../../../apiserver/auth/authorization/always-allow-deny.ts';
 import { NodeAuthorizer } from '../../../../apiserver/auth/authorization/node/node-authorizer.ts';
 import { UnionAuthorizer } from '../../../../apiserver/auth/authorization/union-authorizer.ts';
+import { Release } from '../../../../apiserver/releases/release.ts';
 import { anonymousUser, attributesOf, userOf } from '../attributes.ts';
 
 const chainOf = (...modes) =>
@@ -26,6 +27,15 @@ describe('UnionAuthorizer', () => {
       reason,
       error,
     });
+  });
+
+  it.each([
+    [[{ reason: 'a' }, {}, { reason: 'b' }], 'mode-0: a\nmode-2: b'],
+    [[{ reason: 'a' }, { reason: 'b', isFinal: true }], 'b'],
+  ])('as 1.37, names the authorizers without an opinion in %j', (decisions, reason) => {
+    const chain = chainOf(...decisions.map(answering));
+    const union = new UnionAuthorizer(chain, new Release({ minor: 37 }));
+    expect(union.authorize(request).reason).toBe(reason);
   });
 
   it('stops at the first allow or deny, and counts it across a reload', () => {
