@@ -26,6 +26,8 @@ const table = {
   ClearingNominatedNodeNameAfterBinding: { enabled: 35 },
   ClusterTrustBundle: { enabled: 37 },
   ClusterTrustBundleProjection: { enabled: 37 },
+  ComponentFlagz: { since: 32, enabled: 36 },
+  ComponentStatusz: { since: 32, enabled: 36 },
   ConstrainedImpersonation: { since: 35, enabled: 36 },
   ContainerRestartRules: { since: 34, enabled: 35 },
   ContainerStopSignals: { since: 33, isImplemented: false },

@@ -87,6 +87,8 @@ export interface Config {
   readonly store: MemberConfig;
   /** The flags on which the members of a cluster should agree. See flag-classes.ts. */
   readonly sharedFlags: Readonly<Record<string, string>>;
+  /** The parsed flags, including secrets. Show them only through public-flags.ts. */
+  readonly flagValues: FlagValues<typeof flags>;
   readonly admissionPlugins: AdmissionConfig;
   /** Maps a Service's `namespace/name` to the URL at which its webhooks are called. */
   readonly webhookServiceUrls: Readonly<Record<string, string>>;
@@ -266,6 +268,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     etcd: etcdConfig(values, store),
     store,
     sharedFlags: store.peers.listenUrls.length > 0 ? sharedFlags(values) : {},
+    flagValues: values,
   };
 }
 

@@ -2,7 +2,7 @@
 // request them immediately. The other routes are loaded on first use.
 import type { RequestContext, Reply } from '../request-context.ts';
 import type { NonResourceDeps } from './non-resource-routes.ts';
-import { healthReply, isHealthPath, type HealthChecks } from './healthz.ts';
+import { healthReply, isHealthPath, type CheckResultsByKey, type HealthChecks } from './healthz.ts';
 import { jsonReply } from '../response/json-body.ts';
 import { notFoundReply } from '../response/util.ts';
 import { methodNotAllowedError } from './resource-routes.ts';
@@ -17,13 +17,18 @@ export interface CoreRoutesDeps {
   readonly health: HealthChecks;
   readonly discovery: DiscoveryHandler;
   readonly release: Release;
-  readonly app: NonResourceDeps;
+  readonly app: Omit<NonResourceDeps, 'release' | 'checkResults'>;
 }
 
 export class CoreRoutes {
   readonly #deps: CoreRoutesDeps;
+  readonly #checkResults: CheckResultsByKey = new Map();
   readonly #loadNonResourceRoutes = loadOnDemand(async () =>
-    (await import('./non-resource-routes.ts')).createNonResourceRoutes(this.#deps.app),
+    (await import('./non-resource-routes.ts')).createNonResourceRoutes({
+      ...this.#deps.app,
+      release: this.#deps.release,
+      checkResults: this.#checkResults,
+    }),
   );
 
   constructor(deps: CoreRoutesDeps) {
@@ -34,7 +39,7 @@ export class CoreRoutes {
     const { path, verb } = context.info;
     const isRead = verb === 'get' || verb === 'head';
     if (isHealthPath(path))
-      return (await healthReply(context, this.#deps.health)) ?? notFoundReply();
+      return (await healthReply(context, this.#deps.health, this.#checkResults)) ?? notFoundReply();
     if (path === '/version' || path === '/version/') {
       if (!isRead) throw methodNotAllowedError();
       return jsonReply(context, versionInfo(this.#deps.release));

@@ -18,6 +18,18 @@ export interface HealthChecks {
   readonly readyz: readonly HealthCheck[];
 }
 
+/** The results of one check at one endpoint, which /metrics/slis reports. */
+export interface CheckResults {
+  readonly name: string;
+  readonly endpoint: string;
+  readonly counts: { success: number; error: number };
+  /** The result of the latest run. */
+  readonly hasPassed: boolean;
+}
+
+/** The key is the endpoint and the name of the check. */
+export type CheckResultsByKey = Map<string, CheckResults>;
+
 const healthPathPattern = /^\/(healthz|livez|readyz)(?:\/(.*))?$/;
 
 export const isHealthPath = (path: string): boolean => healthPathPattern.test(path);
@@ -25,11 +37,12 @@ export const isHealthPath = (path: string): boolean => healthPathPattern.test(pa
 export async function healthReply(
   context: RequestContext,
   checks: HealthChecks,
+  results: CheckResultsByKey,
 ): Promise<Reply | undefined> {
   const [, endpoint = '', name = ''] = healthPathPattern.exec(context.info.path) ?? [];
   const { livez, healthz, readyz } = checks;
   const endpointChecks = { livez, healthz, readyz }[endpoint] ?? [];
-  if (name === '') return runChecks(endpoint, endpointChecks, context.query);
+  if (name === '') return runChecks(endpoint, endpointChecks, context.query, results);
   // A check can be requested by name under any of the endpoints.
   const all = [...endpointChecks, ...readyz];
   const check = all.find((candidate) => candidate.name === name);
@@ -43,18 +56,22 @@ async function runChecks(
   endpoint: string,
   endpointChecks: readonly HealthCheck[],
   query: URLSearchParams,
+  results: CheckResultsByKey,
 ): Promise<Reply> {
   const excluded = new Set(query.getAll('exclude').flatMap((names) => names.split(',')));
   excluded.delete('');
   const lines: string[] = [];
   let allPassed = true;
   for (const check of endpointChecks) {
-    if (excluded.delete(check.name)) lines.push(`[+]${check.name} excluded: ok`);
-    else if (await isPassing(check)) lines.push(`[+]${check.name} ok`);
-    else {
-      allPassed = false;
-      lines.push(`[-]${check.name} failed: reason withheld`);
+    const { name } = check;
+    if (excluded.delete(name)) {
+      lines.push(`[+]${name} excluded: ok`);
+      continue;
     }
+    const hasPassed = await isPassing(check);
+    recordResult(results, endpoint, name, hasPassed);
+    lines.push(hasPassed ? `[+]${name} ok` : `[-]${name} failed: reason withheld`);
+    allPassed &&= hasPassed;
   }
   if (excluded.size > 0) {
     const names = [...excluded].map((name) => JSON.stringify(name)).join(', ');
@@ -63,6 +80,18 @@ async function runChecks(
   if (!allPassed) return textReply(500, [...lines, `${endpoint} check failed`, ''].join('\n'));
   if (!query.has('verbose')) return textReply(200, 'ok');
   return textReply(200, [...lines, `${endpoint} check passed`, ''].join('\n'));
+}
+
+function recordResult(
+  results: CheckResultsByKey,
+  endpoint: string,
+  name: string,
+  hasPassed: boolean,
+): void {
+  const key = `${endpoint} ${name}`;
+  const counts = results.get(key)?.counts ?? { success: 0, error: 0 };
+  counts[hasPassed ? 'success' : 'error']++;
+  results.set(key, { name, endpoint, counts, hasPassed });
 }
 
 async function isPassing({ check }: HealthCheck): Promise<boolean> {

@@ -1,6 +1,6 @@
 // The Express router for the non-resource endpoints that clients do not need at startup: the path
-// index, metrics, OpenAPI, OIDC discovery, debugging, and the store's inspection and operation. It
-// loads on first use.
+// index, metrics, z-pages, OpenAPI, OIDC discovery, debugging, and the store's inspection and
+// operation. It loads on first use.
 import express, { type Request, type Response } from 'express';
 import type { RequestContext, Reply } from '../request-context.ts';
 import { authorizationError } from '../../auth/authorization/authorizer.ts';
@@ -29,6 +29,11 @@ import { ApiError, badRequest } from '../../apimachinery/api-error.ts';
 import { methodNotAllowedError } from './resource-routes.ts';
 import type { KeyValueStore, MemberApi } from '../../../store/index.ts';
 import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
+import type { Release } from '../../releases/release.ts';
+import type { CheckResultsByKey } from './healthz.ts';
+
+const loadSlis = loadOnDemand(() => import('../metrics/slis.ts'));
+const loadZPages = loadOnDemand(() => import('./z-pages.ts'));
 
 export type NonResourceHandler = (context: RequestContext) => Promise<Reply>;
 type RouteHandler = (context: RequestContext) => Reply | Promise<Reply>;
@@ -38,6 +43,10 @@ export interface NonResourceDeps extends StoreRouteDeps {
   readonly openapiV3: (context: RequestContext) => Reply | undefined | Promise<Reply | undefined>;
   readonly openid: OidcDiscoveryDeps;
   readonly metrics: MetricsDeps;
+  readonly release: Release;
+  readonly checkResults: CheckResultsByKey;
+  /** Returns the value of each flag, without its secrets. */
+  readonly publicFlags: () => Promise<Readonly<Record<string, string>>>;
   /** Records the next few seconds and returns the trace as a file. */
   readonly debugTrace: (context: RequestContext) => Promise<Reply>;
   /** Returns a new single-use link, or undefined if the server has no console. */
@@ -121,13 +130,13 @@ const guardStoreRoute =
 
 /** The route table also feeds the path index. */
 function createRouteTable(deps: NonResourceDeps): Readonly<Record<string, RouteHandler>> {
-  const { openid, changes, store, keyRoot } = deps;
+  const { openid, changes, store, keyRoot, release } = deps;
   // A separate import keeps an OpenAPI request from loading prom-client.
   const loadMetrics = loadOnDemand<RouteHandler>(async () =>
     (await import('../metrics/endpoint.ts')).createMetricsHandler(deps.metrics),
   );
-  const routes: Readonly<Record<string, RouteHandler>> = {
-    '/': (context) => pathList(context, Object.keys(routes), deps),
+  const routes: Record<string, RouteHandler> = {
+    '/': (context) => jsonReply(context, { paths: listPaths(routes, deps) }),
     '/.well-known/openid-configuration': (context) => oidcConfigurationReply(context, openid),
     [jwksPath]: (context) => jwksReply(context, openid),
     '/debug/api_priority_and_fairness{/*rest}': (context) =>
@@ -148,25 +157,30 @@ function createRouteTable(deps: NonResourceDeps): Readonly<Record<string, RouteH
     '/inspect/v1/changes': (context) => objectHistoryReply(context, changes),
     '/inspect/v1/moment': (context) => revisionAtTimeReply(context, changes),
     '/metrics': async (context) => (await loadMetrics())(context),
+    '/metrics/slis': async () => (await loadSlis()).slisReply(deps.checkResults),
     '/openapi/v2': deps.openapiV2,
     '/openapi/v3{/*rest}': async (context) => (await deps.openapiV3(context)) ?? notFoundReply(),
   };
+  if (release.isEnabled('ComponentFlagz'))
+    routes['/flagz'] = async (context) =>
+      (await loadZPages()).flagzReply(context, await deps.publicFlags());
+  if (release.isEnabled('ComponentStatusz'))
+    routes['/statusz'] = async (context) =>
+      (await loadZPages()).statuszReply(context, release, listPaths(routes, deps));
   return routes;
 }
 
 const corePaths = ['/api', '/apis', '/healthz', '/livez', '/readyz', '/version'];
 
 /**
- * Serves the path index, like kube-apiserver. It is not included in 404 responses, which users
+ * Returns the path index, like kube-apiserver. It is not included in 404 responses, which users
  * without access to the index could read.
  */
-function pathList(
-  context: RequestContext,
-  routes: readonly string[],
+function listPaths(
+  routes: Readonly<Record<string, RouteHandler>>,
   { apiPaths }: NonResourceDeps,
-): Reply {
+): string[] {
   // The first route is the index itself.
-  const [, ...routePaths] = routes.map((path) => path.replace('{/*rest}', ''));
-  const paths = new Set([...corePaths, ...apiPaths(), ...routePaths]);
-  return jsonReply(context, { paths: [...paths].sort() });
+  const [, ...routePaths] = Object.keys(routes).map((path) => path.replace('{/*rest}', ''));
+  return [...new Set([...corePaths, ...apiPaths(), ...routePaths])].sort();
 }

@@ -47,6 +47,7 @@ import {
 import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
 
 const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.ts'));
+const loadPublicFlags = loadOnDemand(() => import('../../flags/public-flags.ts'));
 
 export interface HandlerDeps extends StoreRouteDeps {
   readonly config: Config;
@@ -172,6 +173,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
         keys: () => apiDeps.accountTokens.keys.all,
       },
       metrics: metricsDeps(handlerDeps),
+      publicFlags: async () => (await loadPublicFlags()).describePublicFlags(config.flagValues),
       debugTrace: async (context) => {
         const { debugTrace } = await loadDebugTrace();
         return debugTrace(
