@@ -4,7 +4,7 @@ import { notAcceptable } from '../../apimachinery/api-error.ts';
 import { formatTime } from '../../apimachinery/time.ts';
 import type { Release } from '../../releases/release.ts';
 import type { Reply, RequestContext } from '../request-context.ts';
-import { encodeJsonBody, jsonReply } from '../response/json-body.ts';
+import { encodeJsonBody, prefersPretty } from '../response/json-body.ts';
 import { parseAccept } from '../response/negotiate.ts';
 import { textReply, warningHeader } from '../response/util.ts';
 import { jsonToYaml } from '../response/yaml-body.ts';
@@ -92,9 +92,10 @@ function pageReply(context: RequestContext, { kind, fields, textLines }: Page): 
   }
   const apiVersion = `${group}/${version}`;
   const document = { kind, apiVersion, metadata: { name: componentName }, ...fields };
-  if (format === 'json') return jsonReply(context, document);
-  const body = jsonToYaml(encodeJsonBody(document));
-  return { type: 'bytes', code: 200, contentType: 'application/yaml', body };
+  const json = encodeJsonBody(document, prefersPretty(context));
+  const contentType = `application/${format};g=${group};v=${version};as=${kind}`;
+  const body = format === 'json' ? json : jsonToYaml(json);
+  return { type: 'bytes', code: 200, contentType, body };
 }
 
 /** @throws ApiError (406) if the client accepts no representation. */
