@@ -78,6 +78,8 @@ export async function authorizeImpersonation(
   // The first check is for the user name. If it passes, the user has the plain verb, and a denial
   // of another attribute is reported as it is.
   const checks = unconstrainedChecks(action, target);
+  // Without constrained impersonation, kube-apiserver checks the UID last.
+  if (!allowConstrained && target.uid !== '') checks.push(...checks.splice(1, 1));
   const userDenial = await firstDenial(authorizer, checks.slice(0, 1));
   if (userDenial !== undefined) throw partialDenial ?? userDenial;
   const attributeDenial = await firstDenial(authorizer, checks.slice(1));
@@ -169,7 +171,8 @@ function* applicableModes(target: UserInfo, sender: UserInfo): Generator<Imperso
       yield { name: 'serviceaccount', identity: identityAttributes(target) };
   } else {
     const identity = identityAttributes(target);
-    const [user, others] = [identity.slice(0, 1), identity.slice(1)];
+    const nameAndUid = target.uid === '' ? 1 : 2;
+    const [user, others] = [identity.slice(0, nameAndUid), identity.slice(nameAndUid)];
     yield { name: 'user-info', identity: [...user, ...forbiddenAttributes(target), ...others] };
   }
 }
@@ -212,11 +215,12 @@ function validateExtra(key: string, values: readonly string[]): string | undefin
 const hasAttributesBeyondName = ({ uid, groups, extra }: UserInfo): boolean =>
   uid !== '' || groups.length > 0 || Object.keys(extra).length > 0;
 
-/** Lists the attributes of an identity, starting with the user name. */
+/** Lists the attributes of an identity, in the order in which they are authorized. */
 function identityAttributes({ name, uid, groups, extra }: UserInfo): readonly IdentityAttribute[] {
   const account = parseServiceAccountUsername(name);
   return [
     account === undefined ? { plural: 'users', name } : { plural: 'serviceaccounts', ...account },
+    ...(uid === '' ? [] : [{ plural: 'uids', name: uid } as const]),
     ...groups.map((group): IdentityAttribute => ({ plural: 'groups', name: group })),
     ...Object.entries(extra).flatMap(([key, values]) =>
       values.map((value): IdentityAttribute => ({
@@ -225,7 +229,6 @@ function identityAttributes({ name, uid, groups, extra }: UserInfo): readonly Id
         subresource: key,
       })),
     ),
-    ...(uid === '' ? [] : [{ plural: 'uids', name: uid } as const]),
   ];
 }
 

@@ -84,10 +84,24 @@ it('the verb impersonate is checked for each attribute of the user', async () =>
   );
   expect(checks).toEqual([
     'impersonate v1 serviceaccounts shop robot',
+    'impersonate authentication.k8s.io v1 uids 1',
     'impersonate v1 groups dev',
     'impersonate authentication.k8s.io v1 userextras scope a',
-    'impersonate authentication.k8s.io v1 uids 1',
   ]);
+});
+
+it.each([
+  [true, 'uids'],
+  [false, 'groups'],
+])('if constrained impersonation is %s, a denial names the %s first', async (isOn, plural) => {
+  const authorize = ({ verb, resource }) => ({
+    allowed: verb === 'impersonate' && resource.plural === 'users',
+    reason: '',
+  });
+  const target = userOf('otto', ['dev'], { uid: '1' });
+  await expect(
+    authorizeImpersonation({ authorize }, attributesOf('list pods'), target, isOn),
+  ).rejects.toThrow(`cannot impersonate resource "${plural}"`);
 });
 
 describe('a mode of constrained impersonation', () => {
