@@ -38,7 +38,6 @@ const unowned = new Map<string, readonly string[]>([
   ),
   ['pods', ['spec', 'metadata.ownerReferences', 'metadata.deletionTimestamp']],
   ['certificatesigningrequests', ['spec', 'status.conditions']],
-  ['customresourcedefinitions', specAndMetadata],
 ]);
 
 /** Returns dotted paths. The same array instance is returned for each call with a resource. */
@@ -48,6 +47,8 @@ export function fieldsIgnoredByStatus(
 ): readonly string[] {
   // Before 1.35, an apply owns a claim's metadata even though it cannot change it.
   if (plural === 'resourceclaims' && !release.hasRule(35)) return specOnly;
+  // Before 1.36, a write to a CRD's status changes its metadata without owning it.
+  if (plural === 'customresourcedefinitions' && !release.hasRule(36)) return specAndMetadata;
   return unowned.get(plural) ?? specOnly;
 }
 

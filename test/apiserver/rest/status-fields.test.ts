@@ -10,7 +10,7 @@ const all = `labels annotations finalizers ownerReferences ${identity} deletionT
 it.each([
   ['services', all, 'spec'],
   ['certificatesigningrequests', all, 'spec status.conditions'],
-  ['customresourcedefinitions', all, 'spec metadata'],
+  ['customresourcedefinitions', all, 'spec'],
   ['deployments', all.replace('labels ', ''), 'spec metadata.labels'],
   [
     'pods',
