@@ -1,5 +1,6 @@
 // The format of the recorded answers. A topic's recording has each line once, under the numbers of
-// the cases whose answers contain it, such as `cases 0-2 7`.
+// the cases whose answers contain it, such as `cases 0-2 7`. `minor` is the release that answered,
+// as which frontdesk replays the topic.
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { directory, generateGroups } from './topics.ts';

@@ -9,7 +9,7 @@ export const servers = {
   extended: {
     serviceIpRanges: ['10.0.0.0/16', 'fd00::/112'],
     allowPrivileged: true,
-    // These gates are off in 1.34, and on in a later release.
+    // Each of these gates is off in 1.34, and on by 1.37.
     gates: [
       'ClusterTrustBundle',
       'ClusterTrustBundleProjection',

@@ -13,10 +13,10 @@ import { observe, servers } from './observe.ts';
 
 const releases = {};
 
-function openServer(server) {
+function openServer(server, minor) {
   const { gates, ...options } = servers[server];
   const settings = Object.fromEntries(gates.map((gate) => [gate, true]));
-  const release = (releases[server] ??= new Release({ minor: 34, gates: settings }));
+  const release = (releases[`${server} ${minor}`] ??= new Release({ minor, gates: settings }));
   const nodePortRange = [30_000, 32_767];
   const kinds = builtInKinds({ ...options, nodePortRange, customResourceDefinition, release });
   return new RestFixture(kinds, undefined, { release, admission: new AdmissionChain([]) }).open();
@@ -39,15 +39,25 @@ const senderTo = (rest) => async (verb, request) => {
   }
 };
 
-/** Returns the cases whose answers differ, with the lines that only one of the servers has. */
-export async function replay(topic, { digest, ...packed } = {}) {
+/** Compares a topic with its recording. */
+export function replay(topic, { digest, minor, ...packed } = {}) {
   assert.equal(digest, digestOfTopic(topic), 'the topic has changed, so run record.ts');
-  const answers = unpackAnswers(packed);
-  const rest = await openServer(topic.server);
+  return findDifferences(topic, unpackAnswers(packed), minor);
+}
+
+/** Returns the cases whose answers differ, with the lines that only one of the servers has. */
+export async function findDifferences(topic, realAnswers, minor) {
+  const answers = [...realAnswers];
+  const rest = await openServer(topic.server, minor);
   const differences = [];
   try {
     for await (const { input, lines } of observe(topic, senderTo(rest))) {
-      const difference = findUnknownDifference(JSON.stringify(input), answers.shift(), lines);
+      const difference = findUnknownDifference(
+        JSON.stringify(input),
+        answers.shift(),
+        lines,
+        minor,
+      );
       if (difference) differences.push(difference);
     }
   } finally {

@@ -144,5 +144,5 @@ export function readTopics(file) {
   const text = readFileSync(new URL(`topics/${file}.yaml`, directory), 'utf8');
   const { defaults, ...topics } = load(text);
   const common = { kind: 'Pod', request: 'create', at: 'spec', server: 'extended', ...defaults };
-  return Object.entries(topics).map(([title, topic]) => ({ title, ...common, ...topic }));
+  return Object.entries(topics).map(([title, topic]) => ({ file, title, ...common, ...topic }));
 }

@@ -11,14 +11,21 @@ export const everything = {
   resources: ['*/*'],
 };
 
-/** The fields of a topic that uses MutatingAdmissionPolicy, which is a beta API in 1.34. */
-export const withMutatingPolicies = {
+const withBetaPolicies = (minor) => ({
   realFlags: {
     'feature-gates': 'MutatingAdmissionPolicy=true',
     'runtime-config': 'admissionregistration.k8s.io/v1beta1=true',
   },
   // frontdesk serves no beta APIs, and this is the first release that has the kind in v1.
-  ourFlags: { 'kubernetes-version': '1.36', 'feature-gates': 'PodTopologyLabelsAdmission=false' },
+  ourFlags: {
+    'kubernetes-version': '1.36',
+    'feature-gates': `PodTopologyLabelsAdmission=${minor >= 35}`,
+  },
+});
+
+/** The fields of a topic that uses MutatingAdmissionPolicy, which is a beta API before 1.36. */
+export const withMutatingPolicies = {
+  forRelease: (minor) => (minor < 36 ? withBetaPolicies(minor) : {}),
 };
 
 export const patchWith = (operations) => ({

@@ -18,6 +18,12 @@ export const auditDifferences = [
     real: /reason = "RBAC: allowed by ClusterRoleBinding \\"system:/,
     ours: /reason = "RBAC: allowed by ClusterRoleBinding \\"audited/,
   },
+  // After one impersonation of system:masters, kube-apiserver tries the plain verb first.
+  {
+    since: 36,
+    input: /^audit.*: (get|watch) without permission/,
+    ours: /\.impersonationConstraint = "impersonate:user-info"$/,
+  },
   // kube-apiserver logs only the code of an error about the response's format.
   {
     input: /^audit.*: get an (invalid Table|unsupported format)/,

@@ -14,7 +14,7 @@ export const controllerDifferences = [
     ours: /\.typeChecking\.expressionWarnings = undefined$/,
     diverges: /\.typeChecking/,
   },
-  // The system components have the roles of 1.36 in each release.
+  // The system components have the roles of 1.36 in earlier releases too.
   ...[
     { real: /:(expand-controller|persistent-volume-binder): \/services get$/ },
     { real: /::leader-locking-\S+ \/configmaps/ },
@@ -27,7 +27,13 @@ export const controllerDifferences = [
     { ours: /:pvc-protection-controller: \/persistentvolumeclaims\/status update$/ },
     { ours: /^\/system:monitoring: \/(flagz|statusz) get$/ },
     { ours: /^\/system:node: events\.k8s\.io\/events / },
-  ].map((lines) => ({ input: /default roles/, ...lines })),
+  ].map((lines) => ({ before: 36, input: /default roles/, ...lines })),
+  {
+    before: 36,
+    input: /^diagnostic endpoints: \/(flagz|statusz) by a monitor/,
+    real: /^code 403$/,
+    ours: /^code 404$/,
+  },
   // frontdesk grants itself access to kubelets.
   {
     input: /default roles: clusterrolebindings/,

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { everyKind } from '../../../support/objects/every-kind.ts';
 import { crd } from '../../../support/objects/objects.ts';
 import { withChanges } from '../topics.ts';
+import { laterKinds } from './later-kinds.ts';
 
 const prefixOf = (apiVersion) => (apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`);
 
@@ -39,7 +40,7 @@ export const collectionOf = ({ apiVersion, plural, parent }, namespace) =>
   `${prefixOf(apiVersion)}${parent.namespaced ? `/namespaces/${namespace}` : ''}/${plural}`;
 
 const sampleOf = ({ apiVersion, plural }) =>
-  everyKind.find(({ path }) => path === `${apiVersion}/${plural}`);
+  [...everyKind, ...laterKinds].find(({ path }) => path === `${apiVersion}/${plural}`);
 
 /** Returns the fields of the kinds for which `everyKind` has no suitable object. */
 function specialFields(kind, serial, namespace) {

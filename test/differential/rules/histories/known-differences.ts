@@ -2,6 +2,7 @@
 // matches `input`, and in which a line of kube-apiserver matches `when`, and none matches `unless`.
 // If it has a `context`, that must match the rules in force or the history's first object.
 // `earlier` must match a line of kube-apiserver in an earlier case with the same context.
+// `since` and `before` limit it to some minor releases.
 // It excuses each line that only kube-apiserver has and that `real` matches, and likewise for `ours`.
 // If a line that `diverges` matches differs, the servers have stored different objects, so the later
 // cases with the same context are skipped. Each entry is also in differences.md or
@@ -34,7 +35,12 @@ export const knownDifferences = [
   { input: /^managers of the initial.*ipaddresses$/, real: /^kube-apiserver/, ours: /^no manager/ },
   { input: /^managers of the initial.*(flowschemas|servicecidrs)$/, real: / Apply .* status$/ },
   // Token and access reviews reach no webhook, as in 1.37.
-  { input: /^a webhook.*: create \S+reviews /, real: /^/, ours: /^(code 201|response)/ },
+  {
+    before: 37,
+    input: /^a webhook.*: create \S+reviews /,
+    real: /^/,
+    ours: /^(code 201|response)/,
+  },
   // The rules of a SelfSubjectRulesReview are in no fixed order.
   { input: /selfsubjectrulesreviews/, real: /Rules\.\d/, ours: /Rules\.\d/ },
   // A body that is not stored gets no entry in managedFields.
@@ -100,7 +106,7 @@ export const knownDifferences = [
     ours: /^m\d#1 |^response \.metadata\.annotations\.calls = "m\d"$/,
   },
   // frontdesk acts as 1.36 in this topic, which omits the empty list.
-  { input: /^a policy that changes.*resourceslices/, real: /devices = null/ },
+  { before: 36, input: /^a policy that changes.*resourceslices/, real: /devices = null/ },
   // Both servers reject these requests, with another error.
   {
     input: /v1\/\w+\/proxy /,
@@ -143,7 +149,11 @@ export const knownDifferences = [
     ours: /io\/conditions = "/,
   },
   // A CRD's status has another manager.
-  { input: /customresourcedefinitions /, real: /managedFields.*kube-apiserver/, ours: /crd-names/ },
+  {
+    input: /customresourcedefinitions(\/status)? /,
+    real: /managedFields.*kube-apiserver/,
+    ours: /crd-names/,
+  },
   // A SelfSubjectRulesReview merges the rules of a role that differ only in their names.
   { input: /: rules of /, real: /^\S* \S+ \S+ \S+$/, ours: /^\S* \S+,\S+ \S+ \S+$/ },
   // Both servers reject impersonation headers without a user, with another error.

@@ -1,21 +1,21 @@
 // Runs a history on a new kube-apiserver. A replay does not load this file, which starts programs.
-import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname, join } from 'node:path';
 import { realBinary, withRealServer } from '../../fields/servers.ts';
+import { readRealMinor } from '../real-answers.ts';
 import { withFlagFiles } from './flag-files.ts';
-import { sharedFlags } from './servers.ts';
+import { adaptTopic, sharedFlags } from './servers.ts';
 import { observeHistory } from './session.ts';
 
-export const observeRealServer = withFlagFiles(observe);
+export const observeRealServer = (topic, options) =>
+  withFlagFiles(observe)(adaptTopic(topic, readRealMinor()), options);
 
 async function observe(topic, options) {
   // With its watch cache, kube-apiserver may first run admission on a stale object.
   const flags = { ...sharedFlags, 'watch-cache': false, ...topic.realFlags };
   let cases;
-  await withRealServer(async (api, release, _restart, kubeconfig) => {
-    assert.equal(release, '1.34');
+  await withRealServer(async (api, _release, _restart, kubeconfig) => {
     const stopManager = topic.realControllers && startManager(topic.realControllers, kubeconfig);
     cases = await observeHistory(topic, api, options).finally(stopManager);
   }, flags);

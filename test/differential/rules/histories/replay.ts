@@ -1,12 +1,13 @@
 // Compares frontdesk's answers in a history with those of kube-apiserver.
 import assert from 'node:assert/strict';
 import { digestOfCases, readRecordings, unpackAnswers } from '../answers.ts';
-import { subtract } from '../known-differences.ts';
+import { appliesTo, subtract } from '../known-differences.ts';
 import { knownDifferences } from './known-differences.ts';
 import { observeOurServer } from './servers.ts';
 
 /** Returns the cases that differ in an unknown way, with the lines that only one server has. */
-export function findDifferences({ title }, realAnswers, cases, onSkipped) {
+export function findDifferences({ title }, realAnswers, cases, { minor, onSkipped }) {
+  const entries = knownDifferences.filter((entry) => appliesTo(entry, minor));
   const divergedContexts = new Set();
   const hasEarlierLine = (index, pattern) =>
     realAnswers
@@ -19,7 +20,7 @@ export function findDifferences({ title }, realAnswers, cases, onSkipped) {
     }
     const subject = `${title}: ${input}`;
     const realLines = realAnswers[index] ?? [];
-    const known = knownDifferences
+    const known = entries
       .filter((entry) => entry.input.test(subject))
       .filter((entry) => entry.context?.test(context) ?? true)
       .filter(({ earlier }) => earlier === undefined || hasEarlierLine(index, earlier))
@@ -37,10 +38,10 @@ export function findDifferences({ title }, realAnswers, cases, onSkipped) {
 
 /** Compares a history, or its first `maxCases` cases, with its recording. */
 export async function replayHistory(topic, maxCases) {
-  const { digest, ...packed } = readRecordings(topic.file)[topic.title];
+  const { digest, minor, ...packed } = readRecordings(topic.file)[topic.title];
   const answers = unpackAnswers(packed);
-  const compare = (cases) => findDifferences(topic, answers, cases);
-  const cases = await observeOurServer(topic, { maxCases, compare });
+  const compare = (cases) => findDifferences(topic, answers, cases, { minor });
+  const cases = await observeOurServer(topic, { minor, maxCases, compare });
   if (maxCases === undefined)
     assert.equal(digestOfCases(cases), digest, 'the requests have changed, so run record.ts');
   return compare(cases);

@@ -1,5 +1,6 @@
 // The flags of both servers, and a history's run on a new frontdesk in this process. Neither server
 // has the controllers of kube-controller-manager, unless the topic asks for them.
+import { defaultMinor } from '../../../../apiserver/releases/release.ts';
 import { systemClock } from '../../../../runtime/time/clock.ts';
 import { TestServer } from '../../../support/servers/running-server.ts';
 import { withFlagFiles } from './flag-files.ts';
@@ -13,12 +14,17 @@ export const sharedFlags = {
   'allow-privileged': true,
 };
 
-export const observeOurServer = withFlagFiles(observe);
+/** `options.minor` is the release of the kube-apiserver that the result is compared with. */
+export function observeOurServer(topic, { minor = defaultMinor, ...options } = {}) {
+  return withFlagFiles(observe)(adaptTopic(topic, minor), { ...options, minor });
+}
+
+export const adaptTopic = (topic, minor) => ({ ...topic, ...topic.forRelease?.(minor) });
 
 async function observe(topic, options) {
   const flags = {
     ...sharedFlags,
-    'kubernetes-version': '1.34',
+    'kubernetes-version': `1.${options.minor}`,
     'enable-aggregation': true,
     controllers: 'flowschema-status-controller',
     ...topic.ourFlags,

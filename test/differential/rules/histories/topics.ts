@@ -5,6 +5,7 @@ import { auditTopics } from './topics/audit.ts';
 import { builtInPluginTopics } from './topics/built-in-plugins.ts';
 import { controllerTopics } from './topics/controllers.ts';
 import { certificateTopics } from './topics/certificates.ts';
+import { diagnosticsTopic } from './topics/diagnostics.ts';
 import { flowControlTopics } from './topics/flow-control.ts';
 import { frontProxyTopics } from './topics/front-proxy.ts';
 import { initialObjectsTopic } from './topics/initial-objects.ts';
@@ -24,7 +25,7 @@ export const historiesByFile = {
   'admission-plugins': builtInPluginTopics,
   audit: auditTopics,
   authentication: [...certificateTopics, ...frontProxyTopics, signingRequestTopic],
-  access: [...roleTopics, ...nodeTopics, ...tokenTopics],
+  access: [...roleTopics, ...nodeTopics, ...tokenTopics, diagnosticsTopic],
   writes: [...writeTopics, initialObjectsTopic, sharedCountersTopic],
   races: raceTopics,
   'flow-control': flowControlTopics,

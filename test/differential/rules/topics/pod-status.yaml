@@ -20,7 +20,11 @@ conditions of one type:
         [[{ type: a }], [{ type: a }, { type: a }], [{ type: a }, { type: a }, { type: a }]],
     }
 the nominated node:
-  given: { /spec.nodeName: [null, a], nominatedNodeName: [null, a] }
+  given: { nominatedNodeName: [null, a] }
+  each: { nominatedNodeName: [null, b, B] }
+# From 1.35 on, a bound Pod cannot be stored with a nominated node.
+the nominated node of a bound Pod:
+  set: { /spec.nodeName: a }
   each: { nominatedNodeName: [null, b, B] }
 addresses:
   cross:

@@ -11,7 +11,7 @@ it('each default controller runs beside that of kube-controller-manager, or has 
       'legacy-serviceaccount-token-cleaner-controller',
       'certificatesigningrequest-cleaner-controller',
     ],
-    'it is off in 1.34': [
+    'it is off before 1.37': [
       'podcertificaterequest-cleaner-controller',
       'kube-apiserver-serving-clustertrustbundle-publisher-controller',
       'storage-version-migrator-controller',

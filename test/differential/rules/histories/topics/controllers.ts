@@ -150,7 +150,9 @@ async function* runDefaultRoles(session) {
 const withControllers = {
   realControllers: Object.values(comparedControllers),
   // The renewals of kube-apiserver's Lease would keep the store from settling.
-  realFlags: { 'feature-gates': 'APIServerIdentity=false' },
+  realFlags: {
+    'feature-gates': 'APIServerIdentity=false,UnknownVersionInteroperabilityProxy=false',
+  },
   ourFlags: { controllers: '*' },
 };
 

@@ -1,4 +1,4 @@
-// The references from a ResourceSlice's devices to its counter sets, which are alpha in 1.34.
+// The references from a ResourceSlice's devices to its counter sets, which are alpha before 1.36.
 const flags = { 'feature-gates': 'DRAPartitionableDevices=true' };
 const path = '/apis/resource.k8s.io/v1/resourceslices?dryRun=All';
 

@@ -192,7 +192,7 @@ export const sweepTopics = [
         mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression } }],
         reinvocationPolicy: 'Never',
       };
-      // The two servers have the mutating policies themselves in different versions.
+      // Before 1.36, the two servers have the mutating policies themselves in different versions.
       const isIncluded = ({ plural }, verb) =>
         !plural.startsWith('mutatingadmission') && !verb.startsWith('delete');
       return sweep(session, { mutatingPolicies: [policy] }, { isIncluded });
