@@ -116,7 +116,7 @@ function writeSlice(
   );
   const isCurrent = semanticDeepEqual(
     [old.metadata.labels ?? {}, old.metadata.annotations ?? {}, listOf(old.ports), old.endpoints],
-    [labels, annotations, content.ports, content.endpoints],
+    [labels, annotations, listOf(content.ports), content.endpoints],
   );
   if (isCurrent && hasFormerOwner !== true) return undefined;
   // Kubernetes keeps `generateName` only in a slice that it reuses for other ports.
