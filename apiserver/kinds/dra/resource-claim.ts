@@ -30,6 +30,7 @@ import {
   createUpdateValidator,
   immutable,
   declaredImmutable,
+  isRepeated,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -101,11 +102,15 @@ const deviceRequest = objectValidator(
 
 const exactlyOneMessage = 'exactly one of `exactly` or `firstAvailable` is required';
 
-const requestName = [dnsLabel, uniqueKey];
+const requestName = objectValidator({ name: dnsLabel }, (request, ctx) => {
+  // From 1.37 on, the error quotes the whole request.
+  if (!ctx.release.hasRule(37)) ctx.check('name', request['name'], uniqueKey);
+  else if (isRepeated(request['name'], ctx)) ctx.duplicate('', request);
+});
 
 const requestAlternatives = objectValidator({
   exactly: deviceRequest,
-  firstAvailable: [maxItems(8), eachItem([{ name: requestName }, deviceRequest])],
+  firstAvailable: [maxItems(8), eachItem([requestName, deviceRequest])],
 });
 
 const checkRequestUnion: ObjectValidator = (request, ctx) => {
@@ -149,7 +154,7 @@ const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
 const claimSpec = {
   devices: objectValidator(
     {
-      requests: [maxItems(32), eachItem(objectValidator({ name: requestName }, checkRequestUnion))],
+      requests: [maxItems(32), eachItem(objectValidator(requestName, checkRequestUnion))],
     },
     checkConstraintsAndConfig,
   ),

@@ -6,8 +6,6 @@ import {
   formatQuantity,
   quantityValue,
   type Quantity,
-  isIntegerQuantity,
-  quantityMilliValue,
 } from '../../apimachinery/quantity.ts';
 import { isJsonObject } from '../../apimachinery/kube-object.ts';
 import {
@@ -128,10 +126,9 @@ const validValuesValidator =
           formatted,
           `option is larger than capacity value: ${formatValue(total)}`,
         );
-      // Before 1.37, the values are rounded up to whole numbers for this comparison.
-      const keyOf = (quantity: Quantity): bigint =>
-        ctx.release.hasRule(37) ? quantity.nano : quantityValue(quantity);
-      if (options.slice(0, index).some((earlier) => keyOf(earlier) === keyOf(option)))
+      if (
+        options.slice(0, index).some((earlier) => quantityValue(earlier) === quantityValue(option))
+      )
         ctx.duplicate(field, String(quantityValue(option)));
     }
     if (!options.some((option) => compareQuantities(option, defaultValue) === 0))
@@ -142,36 +139,15 @@ const validValuesValidator =
       );
   };
 
-const hasFinerUnit = (value: Quantity): boolean => value.nano % 1_000_000n !== 0n;
-
-/** Reports each field whose value is invalid, and returns whether there was one. */
-function rejectAny(
-  values: Readonly<Record<string, Quantity | undefined>>,
-  isInvalid: (value: Quantity) => boolean,
-  detail: string,
-  ctx: ValidationContext,
-): boolean {
-  const before = ctx.errors.length;
-  for (const [field, value] of Object.entries(values))
-    if (value !== undefined && isInvalid(value)) ctx.invalid(field, formatValue(value), detail);
-  return ctx.errors.length > before;
-}
-
 type RangeValues = Readonly<
   Record<'default' | 'min', Quantity> & Record<'max' | 'step', Quantity | undefined>
 >;
 
 function checkStep(values: RangeValues, total: Quantity, ctx: ValidationContext): void {
   const { min, max, step } = values;
-  // From 1.37 on, a range with a fraction is counted in thousandths (DRAFractionalCapacityRange).
-  const allowsFractions = ctx.release.hasRule(37);
-  const isFractional =
-    allowsFractions &&
-    Object.values(values).some((it) => it !== undefined && !isIntegerQuantity(it));
-  const tooFine = 'value cannot be represented as a milli value';
-  if (isFractional && rejectAny(values, hasFinerUnit, tooFine, ctx)) return;
+  const checksSigns = ctx.release.hasRule(37);
   if (step === undefined) return;
-  if (allowsFractions && step.nano <= 0n) {
+  if (checksSigns && step.nano <= 0n) {
     ctx.invalid('step', formatValue(step), 'must be greater than zero');
     return;
   }
@@ -182,12 +158,14 @@ function checkStep(values: RangeValues, total: Quantity, ctx: ValidationContext)
       formatValue(step),
       `one step ${formatValue(afterOneStep)} is larger than capacity value: ${formatValue(total)}`,
     );
-  const negative = 'must be greater than or equal to 0';
-  if (allowsFractions && !isFractional && rejectAny(values, isNegative, negative, ctx)) return;
-  const toUnits = isFractional ? quantityMilliValue : quantityValue;
-  const size = toUnits(step);
+  const before = ctx.errors.length;
+  for (const [field, value] of checksSigns ? Object.entries(values) : [])
+    if (value !== undefined && isNegative(value))
+      ctx.invalid(field, formatValue(value), 'must be greater than or equal to 0');
+  if (ctx.errors.length > before) return;
+  const size = quantityValue(step);
   for (const value of max === undefined ? [values.default] : [values.default, max])
-    if (size === 0n || (toUnits(value) - toUnits(min)) % size !== 0n)
+    if (size === 0n || (quantityValue(value) - quantityValue(min)) % size !== 0n)
       ctx.invalid(
         'step',
         formatValue(value),

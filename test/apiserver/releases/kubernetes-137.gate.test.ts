@@ -65,6 +65,13 @@ it('1.37 keeps and validates the projections of certificates', async () => {
   ]);
 });
 
+it('only 1.37 accepts the SELinux change policy MountOption', async () => {
+  const pod = named(podSpec({ securityContext: { seLinuxChangePolicy: 'MountOption' } }));
+  expect(await inBoth(async (api) => (await api.post(pods + dryRun, pod)).code)).toEqual([
+    422, 201,
+  ]);
+});
+
 it('1.37 defaults maxUnavailable and preventPodSchedulingIfMissing', async () => {
   const sets = await inBoth((api) => api.post(`${apps}/statefulsets${dryRun}`, workload({})));
   expect(sets.map(({ json }) => json.spec.updateStrategy.rollingUpdate)).toEqual([

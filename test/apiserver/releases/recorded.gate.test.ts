@@ -1,4 +1,4 @@
-// Compares frontdesk, as each of three releases, with the recorded answers to cases.ts.
+// Compares frontdesk, as each of four releases, with the recorded answers to cases.ts.
 import { readFileSync } from 'node:fs';
 import { TestServer } from '../../support/servers/running-server.ts';
 import { cases } from './cases.ts';
@@ -7,7 +7,7 @@ import { observe } from './observe.ts';
 const answersFile = new URL('answers.json', import.meta.url);
 const answers = JSON.parse(readFileSync(answersFile, 'utf8'));
 
-describe.each(['1.34', '1.35', '1.36'])('as Kubernetes %s', (release) => {
+describe.each(['1.34', '1.35', '1.36', '1.37'])('as Kubernetes %s', (release) => {
   let server: TestServer;
   beforeAll(async () => {
     server = await TestServer.start([`--kubernetes-version=${release}`]);

@@ -78,6 +78,7 @@ export const knownDifferences = [
   },
   {
     reason: 'an apply that creates keeps the fields of a deletion',
+    until: 36,
     example: ['ConfigMap apply-new', { 'metadata.deletionGracePeriodSeconds': 1 }],
     verb: /^apply-new$/,
     path: /^metadata\.deletion/,

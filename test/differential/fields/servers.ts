@@ -48,6 +48,8 @@ export async function withOurServer(release, use) {
       '-service-cidr-controller',
       '-storage-version-migrator-controller',
       '-validatingadmissionpolicy-status-controller',
+      // It adds the condition Unused to a claim from 1.37 on.
+      ...(release === '1.37' ? ['-pvc-protection-controller'] : []),
     ].join(),
   };
   const server = await ServerProcess.start(

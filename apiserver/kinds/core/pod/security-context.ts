@@ -15,6 +15,7 @@ import {
   type ObjectValidator,
   unique,
   reportLevelsUp,
+  fromRelease,
 } from '../../validation/validators.ts';
 import {
   getBool,
@@ -113,8 +114,10 @@ const podContext = objectValidator<PodScope>({
   supplementalGroups: eachItem(userOrGroupId),
   supplementalGroupsPolicy: ifSet(oneOf('Merge', 'Strict')),
   fsGroupChangePolicy: ifSet(oneOf('Always', 'OnRootMismatch')),
-  // kube-apiserver accepts `MountOption` only with the SELinuxMount feature gate.
-  seLinuxChangePolicy: ifSet(oneOf('Recursive')),
+  // kube-apiserver accepts `MountOption` only with the gate SELinuxMount, which is on from 1.37.
+  seLinuxChangePolicy: ifSet(
+    fromRelease(37, oneOf('MountOption', 'Recursive'), oneOf('Recursive')),
+  ),
   sysctls: eachItem({ name: [mustBeNonEmpty(stopAtFirstError(sysctl, unique)), notHostSysctl] }),
   ...profiles,
 });
