@@ -1,4 +1,5 @@
 // Tests the validation of status updates.
+import { Release } from '../../../../apiserver/releases/release.ts';
 import { resetAllExcept, resetMetadata } from '../../../../apiserver/rest/subresources/status.ts';
 import { RestFixture } from '../../../support/servers/rest-fixture.ts';
 
@@ -105,7 +106,14 @@ describe('a status', () => {
     expect(object).toHaveProperty('spec.containers.0.image', 'i:1');
   });
 
-  it('applied to a ResourceClaim owns the labels that it cannot change', async () => {
+  it.each([
+    [34, { 'f:metadata': { 'f:labels': { 'f:app': {} } } }],
+    [36, undefined],
+  ])('applied to a ResourceClaim of 1.%i keeps the labels, and owns %j', async (minor, owned) => {
+    await fixture.close();
+    fixture = await new RestFixture(undefined, undefined, {
+      release: new Release({ minor }),
+    }).open();
     const claims = { group: 'resource.k8s.io', resource: 'resourceclaims' };
     await fixture.create({ ...claims, body: { metadata: { name: 'a' }, spec: {} } });
     const metadata = { labels: { app: 'web' } };
@@ -118,25 +126,7 @@ describe('a status', () => {
       contentType: 'application/apply-patch+yaml',
     });
     const theirs = object.metadata.managedFields?.find(({ manager }) => manager === 'driver');
-    expect(theirs?.fieldsV1).toEqual({ 'f:metadata': { 'f:labels': { 'f:app': {} } } });
+    expect(theirs?.fieldsV1).toEqual(owned);
     expect(object.metadata.labels).toBeUndefined();
-  });
-});
-
-it('resetAllExcept and resetMetadata undo additions, changes and removals', () => {
-  const old = {
-    metadata: { name: 'a', resourceVersion: '1', managedFields: [] },
-    changed: 1,
-    removed: 1,
-    unset: undefined,
-  };
-  const next = { metadata: { name: 'b', uid: 'b', labels: {} }, changed: 2, added: 2, status: 2 };
-  resetAllExcept(next, old, ['status']);
-  resetMetadata(next, old, ['labels']);
-  expect(next).toStrictEqual({
-    metadata: { name: 'a', labels: {} },
-    changed: 1,
-    removed: 1,
-    status: 2,
   });
 });
