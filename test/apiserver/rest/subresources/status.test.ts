@@ -130,3 +130,21 @@ describe('a status', () => {
     expect(object.metadata.labels).toBeUndefined();
   });
 });
+
+it('resetAllExcept and resetMetadata undo additions, changes and removals', () => {
+  const old = {
+    metadata: { name: 'a', resourceVersion: '1', managedFields: [] },
+    changed: 1,
+    removed: 1,
+    unset: undefined,
+  };
+  const next = { metadata: { name: 'b', uid: 'b', labels: {} }, changed: 2, added: 2, status: 2 };
+  resetAllExcept(next, old, ['status']);
+  resetMetadata(next, old, ['labels']);
+  expect(next).toStrictEqual({
+    metadata: { name: 'a', labels: {} },
+    changed: 1,
+    removed: 1,
+    status: 2,
+  });
+});
