@@ -56,16 +56,18 @@ function formatVerbs(names: readonly string[]): string {
   return lines.map((line) => line.join(', ')).join('\n  and ');
 }
 
+/** Like the kubectl verbs, these follow the previous group directly, so that the overview fits in 40 lines. */
+const groupsWithoutBlankLine: readonly string[] = ['List and watch objects', 'Set up other tools'];
+
 function overview(): string {
   const entries = Object.entries(commands);
   const width = Math.max(...entries.map(([name]) => name.length)) + 3;
   const sections = commandGroups.map((title) => {
     const members = entries.filter(([, { group }]) => group === title);
-    // Two groups get no blank line before them, so that the overview fits in 40 lines.
     if (title === 'As in kubectl') return `${title}: ${formatVerbs(members.map(([name]) => name))}`;
     const rows = members.map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
     const section = [`${title}:`, ...rows].join('\n');
-    return title === 'List and watch objects' ? section : `\n${section}`;
+    return groupsWithoutBlankLine.includes(title) ? section : `\n${section}`;
   });
   return [
     'frontdesk: a Kubernetes API server with its store built in',
