@@ -1,4 +1,4 @@
-// What the two controllers that write EndpointSlices have in common.
+// The code that the two controllers of EndpointSlices share.
 import { keyFor } from '../../apiserver/apimachinery/object-key.ts';
 import type { Objects } from '../../apiserver/kinds/objects.ts';
 import type { Index } from '../framework/reconcile/object-cache.ts';

@@ -36,7 +36,7 @@ export type CommandDecision =
   | { readonly type: 'refuse'; readonly reason: string };
 
 export type StepDecision =
-  /** `adopt` confirms the present members, `repeat` starts the task anew, and `finish` ends it. */
+  /** `adopt` confirms the present members, `repeat` restarts the task, and `finish` ends it. */
   | { readonly type: 'idle' | 'adopt' | 'repeat' | 'finish' }
   | { readonly type: 'advance'; readonly step: Step }
   | { readonly type: 'wait'; readonly reason: string };
