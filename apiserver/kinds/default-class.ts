@@ -6,6 +6,8 @@ export const defaultStorageClassAnnotations = [
   'storageclass.beta.kubernetes.io/is-default-class',
 ] as const;
 
+export const defaultIngressClassAnnotation = 'ingressclass.kubernetes.io/is-default-class';
+
 /** Marks the class that --simulated-nodes adds. It must not displace a user's older default. */
 export const fallbackClassAnnotation = 'frontdesk.test/fallback-class';
 

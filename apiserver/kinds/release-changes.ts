@@ -13,6 +13,7 @@ import type { GateName } from '../releases/gates.ts';
 import type { Release } from '../releases/release.ts';
 import { crdColumns } from './apiextensions/columns.ts';
 import { createHpaValidator } from './autoscaling/horizontal-pod-autoscaler.ts';
+import { column, countCell, nameColumn, withNameAndAge } from './columns/cells.ts';
 import { podSpecPaths, type PodSpecPath } from './core/pod/privileged.ts';
 import type { Kind } from './kind.ts';
 import { defaults, type Defaulter } from './validation/defaults.ts';
@@ -171,6 +172,21 @@ const changes: readonly Change[] = [
     resource: 'csidrivers.storage.k8s.io',
     when: 'VolumeLimitScaling',
     change: addDefaults(defaults({ spec: defaults({ preventPodSchedulingIfMissing: false }) })),
+  },
+  {
+    resource: 'serviceaccounts',
+    when: 35,
+    isBefore: true,
+    change: () => ({
+      columns: withNameAndAge(column('Secrets', 'Number of secrets.', countCell('secrets'))),
+    }),
+  },
+  {
+    // The name of the default class has no `(default)`.
+    resource: 'ingressclasses.networking.k8s.io',
+    when: 36,
+    isBefore: true,
+    change: ({ columns = [] }) => ({ columns: [nameColumn, ...columns.slice(1)] }),
   },
   {
     resource: 'customresourcedefinitions.apiextensions.k8s.io',

@@ -1,7 +1,11 @@
 // The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
 // class that is annotated as the default. If there are several, the newest wins.
 import { andThen } from '../../../runtime/concurrency/maybe-promise.ts';
-import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.ts';
+import {
+  defaultIngressClassAnnotation,
+  defaultStorageClassAnnotations,
+  findDefaultClass,
+} from '../../kinds/default-class.ts';
 import { getOrCreateObject, isSet, getStringMap } from '../../apimachinery/field-accessors.ts';
 import type { AdmissionPlugin } from '../chain.ts';
 import { memoizeByEntry, type ListerResource, type EntryLister } from '../listers.ts';
@@ -37,7 +41,7 @@ const rules: readonly DefaultClassRule[] = [
     field: 'ingressClassName',
     legacyAnnotation: 'kubernetes.io/ingress.class',
     classes: { group: 'networking.k8s.io', version: 'v1', plural: 'ingressclasses' },
-    defaultAnnotations: ['ingressclass.kubernetes.io/is-default-class'],
+    defaultAnnotations: [defaultIngressClassAnnotation],
   },
 ];
 

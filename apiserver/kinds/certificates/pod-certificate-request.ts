@@ -18,7 +18,7 @@ import {
 } from '../../apimachinery/kube-object.ts';
 import { pemBlocks } from '../../apimachinery/pem.ts';
 import { parseDerCsr } from '../../pki/csr.ts';
-import { column, nameColumn } from '../columns/cells.ts';
+import { column, labelsCell, nameColumn } from '../columns/cells.ts';
 import type { Kind } from '../kind.ts';
 import { parseCertificate } from '../validation/certificate-data.ts';
 import { defaults } from '../validation/defaults.ts';
@@ -222,6 +222,11 @@ export const podCertificateRequest: Kind = {
     column('NodeName', 'Node of the Pod.', 'spec.nodeName'),
     column('SignerName', 'Name of the requested signer.', 'spec.signerName'),
     column('State', 'Pending, Issued, Denied or Failed.', stateOf),
+    column(
+      'UnverifiedUserAnnotations',
+      'Annotations that the Pod passes to the signer.',
+      labelsCell('spec.unverifiedUserAnnotations'),
+    ),
   ],
   selectableFields: {
     'spec.signerName': { whenUnset: '' },

@@ -163,6 +163,16 @@ export const nameColumn: Column = column(
   { format: 'name' },
 );
 
+/** Returns a Name column that appends `(default)` if one of the annotations is 'true'. */
+export const classNameColumn = (...annotations: readonly string[]): Column => ({
+  ...nameColumn,
+  cell: (item) => {
+    const values = objectAt(item, 'metadata', 'annotations');
+    const isDefault = annotations.some((key) => scalarAt(values, key) === 'true');
+    return `${scalarAt(item, 'metadata', 'name')}${isDefault ? ' (default)' : ''}`;
+  },
+});
+
 export const ageColumn: Column = column('Age', 'Time since the object was created.', ageCell);
 
 /** Adds the Name and Age columns. Age follows the default columns and precedes the wide ones. */

@@ -1,5 +1,5 @@
 // Strategy for ServiceAccount. It needs no validation beyond its schema.
-import { column, withNameAndAge } from '../columns/cells.ts';
+import { withNameAndAge } from '../columns/cells.ts';
 import type { Kind } from '../kind.ts';
 import type { KubeObject } from '../../apimachinery/kube-object.ts';
 import { getObjects } from '../../apimachinery/field-accessors.ts';
@@ -20,9 +20,7 @@ export const serviceAccount: Kind = {
   returnsDeletedObject: true,
   prepareForCreate: cleanSecretReferences,
   prepareForUpdate: cleanSecretReferences,
-  columns: withNameAndAge(
-    column('Secrets', 'Number of secrets.', (item) => getObjects(item, 'secrets').length),
-  ),
+  columns: withNameAndAge(),
   warnings: (account, old) => {
     const before =
       old === undefined ? [] : annotationWarnings(old, deprecatedServiceAccountAnnotations);

@@ -1,7 +1,8 @@
 // Strategy for IngressClass, which names an Ingress controller and its parameters.
 import { qualifiedName } from '../../apimachinery/api-error.ts';
 import type { JsonObject } from '../../apimachinery/kube-object.ts';
-import { column, objectAt, scalarAt, withNameAndAge } from '../columns/cells.ts';
+import { ageColumn, classNameColumn, column, objectAt, scalarAt } from '../columns/cells.ts';
+import { defaultIngressClassAnnotation } from '../default-class.ts';
 import { typedObjectReference } from './ingress.ts';
 import type { Kind } from '../kind.ts';
 import { dependingOn, noneOf } from '../validation/union-validators.ts';
@@ -45,10 +46,12 @@ const validateControllerUnchanged = createUpdateValidator((ingressClass, ctx) =>
 
 export const ingressClass: Kind = {
   hasGeneration: true,
-  columns: withNameAndAge(
+  columns: [
+    classNameColumn(defaultIngressClassAnnotation),
     column('Controller', 'Controller that handles the class.', 'spec.controller'),
     column('Parameters', 'Object with further settings.', formatParameters),
-  ),
+    ageColumn,
+  ],
 
   applyDefaults: defaults({
     spec: defaults({ parameters: defaults({ scope: 'Cluster' }) }),

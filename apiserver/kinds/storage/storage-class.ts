@@ -1,10 +1,9 @@
 // Strategy for StorageClass. The fields that determine provisioning are immutable.
 import { stringifyJson } from '../../apimachinery/json/json.ts';
 import { isJsonObject, type KubeObject, stringOrEmpty } from '../../apimachinery/kube-object.ts';
-import { ageColumn, column, nameColumn, objectAt, scalarAt, stringCell } from '../columns/cells.ts';
+import { ageColumn, classNameColumn, column, stringCell } from '../columns/cells.ts';
 import { defaultStorageClassAnnotations } from '../default-class.ts';
 import type { Kind } from '../kind.ts';
-import type { Column } from '../resource.ts';
 import { defaults } from '../validation/defaults.ts';
 import {
   createValidator,
@@ -101,16 +100,6 @@ function topologyWarnings(storageClass: KubeObject): string[] {
     }),
   );
 }
-
-/** Returns a Name column that appends `(default)` if one of the annotations is 'true'. */
-export const classNameColumn = (...annotations: readonly string[]): Column => ({
-  ...nameColumn,
-  cell: (item) => {
-    const values = objectAt(item, 'metadata', 'annotations');
-    const isDefault = annotations.some((key) => scalarAt(values, key) === 'true');
-    return `${scalarAt(item, 'metadata', 'name')}${isDefault ? ' (default)' : ''}`;
-  },
-});
 
 export const storageClass: Kind = {
   shortNames: ['sc'],

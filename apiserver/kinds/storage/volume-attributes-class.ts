@@ -1,5 +1,5 @@
 // Strategy for VolumeAttributesClass, a set of parameters that can be applied to a volume in use.
-import { ageColumn, column } from '../columns/cells.ts';
+import { ageColumn, classNameColumn, column } from '../columns/cells.ts';
 import type { Kind } from '../kind.ts';
 import {
   createValidator,
@@ -7,12 +7,7 @@ import {
   objectValidator,
 } from '../validation/validators.ts';
 import { isEmpty } from '../../apimachinery/field-accessors.ts';
-import {
-  classNameColumn,
-  provisionerName,
-  storageParameters,
-  updatesForbidden,
-} from './storage-class.ts';
+import { provisionerName, storageParameters, updatesForbidden } from './storage-class.ts';
 
 const attributesClass = objectValidator({
   driverName: provisionerName,

@@ -66,7 +66,8 @@ const terminalConditions = [
 export const storageVersionMigration: Kind = {
   storedVersion: 'storagemigration.k8s.io/v1beta1',
   columns: [
-    nameColumn,
+    // With the format `name`, kubectl would print the kind before the name in a list of several kinds.
+    { ...nameColumn, format: '' },
     column('Resource', 'Resource that is migrated.', migratedResource),
     column('Status', 'State of the migration.', formatState),
   ],

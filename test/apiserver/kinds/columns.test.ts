@@ -2,7 +2,8 @@ import { cellValueAt } from '../../../apiserver/kinds/columns/duration.ts';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.ts';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.ts';
 import { qualifiedName } from '../../../apiserver/apimachinery/api-error.ts';
-import { kinds } from '../../support/objects/kinds.ts';
+import { Release } from '../../../apiserver/releases/release.ts';
+import { kinds, kindsOver } from '../../support/objects/kinds.ts';
 
 const resources = builtInResources(kinds);
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
@@ -406,5 +407,37 @@ describe('columns', () => {
       if (resource.plural !== 'events') expect(resource.columns[0]?.name).toBe('Name');
       for (const column of resource.columns) expect(column.description).not.toBe('');
     }
+  });
+});
+
+describe('the columns of a release', () => {
+  const annotations = { 'ingressclass.kubernetes.io/is-default-class': 'true' };
+  const defaultClass = { metadata: { name: 'x', annotations } };
+  const account = { metadata: { name: 'x' }, secrets: [{ name: 'a' }] };
+  const request = { spec: { unverifiedUserAnnotations: { 'b.io/b': '2', 'a.io/a': '1' } } };
+
+  it.each([
+    [34, 'serviceaccounts', 'Secrets', 1, account],
+    [35, 'serviceaccounts', 'Secrets', undefined, account],
+    [35, 'ingressclasses.networking.k8s.io', 'Name', 'x', defaultClass],
+    [36, 'ingressclasses.networking.k8s.io', 'Name', 'x (default)', defaultClass],
+    [36, 'ingressclasses.networking.k8s.io', 'Name', 'x', { metadata: { name: 'x' } }],
+    [
+      37,
+      'podcertificaterequests.certificates.k8s.io',
+      'UnverifiedUserAnnotations',
+      'a.io/a=1,b.io/b=2',
+      request,
+    ],
+  ])('1.%i gives %s the %s cell %p', (minor, resource, name, expected, object) => {
+    const kind = kindsOver('10.96.0.0/16', new Release({ minor }))[resource];
+    const row = Object.fromEntries(kind.columns.map((it) => [it.name, it.cell(object)]));
+    expect(row[name]).toBe(expected);
+  });
+
+  it('1.37 gives the name of a StorageVersionMigration no format', () => {
+    const newer = kindsOver('10.96.0.0/16', new Release({ minor: 37 }));
+    const { columns } = newer['storageversionmigrations.storagemigration.k8s.io'];
+    expect(columns[0]).toMatchObject({ name: 'Name', format: '' });
   });
 });

@@ -5,12 +5,15 @@ import { builtInKinds } from '../../../apiserver/kinds/built-in-kinds.ts';
 import { defaultRelease } from '../../../apiserver/releases/release.ts';
 
 /** Returns the built-in kinds with the given Service CIDR. */
-export const kindsOver = (range: string): Readonly<Record<string, Kind>> =>
+export const kindsOver = (
+  range: string,
+  release = defaultRelease,
+): Readonly<Record<string, Kind>> =>
   builtInKinds({
     serviceIpRanges: [range],
     nodePortRange: [30000, 32767],
     customResourceDefinition,
-    release: defaultRelease,
+    release,
   });
 
 export const kinds = kindsOver('10.96.0.0/16');
