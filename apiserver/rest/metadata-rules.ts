@@ -21,6 +21,7 @@ export const metadataRules = (
     ? (resource.strategy.nameFormat ?? 'dns-subdomain')
     : 'path-segment',
   field: 'metadata',
+  isUpdate: write !== 'create',
   anyFinalizer: !checksFinalizerNames(resource, write),
   indexesOwners: release.hasRule(37),
 });

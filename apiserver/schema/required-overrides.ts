@@ -50,6 +50,7 @@ const notEnforced: ReadonlySet<string> = new Set([
   'PodCertificateRequestSpec.podUID',
   'PodCertificateRequestSpec.serviceAccountName',
   'PodCertificateRequestSpec.serviceAccountUID',
+  'PodCertificateRequestSpec.stubPKCS10Request',
   'PriorityLevelConfigurationSpec.type',
   'Device.name',
   'DeviceTaint.key',

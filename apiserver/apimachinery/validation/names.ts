@@ -108,16 +108,20 @@ const dottedShape: NameFormat = {
   expression: labelShape.expression,
   message: 'must not contain dots',
 };
+const labelShapeFor = (value: string): NameFormat =>
+  value.includes('.') && subdomainShape.expression.test(value) ? dottedShape : labelShape;
+
 export const validateDns1123Label: NameCheck = (value) =>
-  checkFormat(
-    value,
-    value.includes('.') && subdomainShape.expression.test(value) ? dottedShape : labelShape,
-    63,
-  );
+  checkFormat(value, labelShapeFor(value), 63);
 validateDns1123Label.advise = (value) =>
   value.length <= 63 && subdomainShape.expression.test(value)
     ? { corrections: [value.replaceAll('.', '-')] }
     : adviseDnsName(value, 63, 'digits and "-"', letterOrDigitAtEnds);
+
+/** A label as declarative validation words it (the format `k8s-short-name`). */
+export const validateShortName: NameCheck = (value) =>
+  checkFormat(value, labelShapeFor(value), 63, 'bytes');
+validateShortName.advise = validateDns1123Label.advise;
 
 export const validateDns1123Subdomain: NameCheck = (value) =>
   checkFormat(value, subdomainShape, 253);
@@ -129,6 +133,17 @@ validateDns1123Subdomain.advise = adviseSubdomain;
 export const validateLongName: NameCheck = (value) =>
   checkFormat(value, subdomainShape, 253, 'bytes');
 validateLongName.advise = adviseSubdomain;
+
+const caselessSubdomainShape = nameFormat(
+  "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character",
+  subdomain,
+  'Example.com',
+);
+
+/** The format `k8s-long-name-caseless`. */
+export const validateCaselessLongName: NameCheck = (value) =>
+  checkFormat(value.toLowerCase(), caselessSubdomainShape, 253, 'bytes');
+validateCaselessLongName.advise = adviseSubdomain;
 
 /** For DNS search paths and the like, where `_` is tolerated. */
 export const validateDns1123SubdomainWithUnderscore: NameCheck = (value) =>

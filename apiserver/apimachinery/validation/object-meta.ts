@@ -22,6 +22,8 @@ import { equalJson } from '../json/json.ts';
 export interface MetaRules {
   readonly namespaced: boolean;
   readonly nameKind: NameKind;
+  /** Also checks `generateName` as a path segment, as kube-apiserver does in each update. */
+  readonly isUpdate?: boolean;
   /** Path of the metadata, usually `metadata`. */
   readonly field: string;
   /** Custom resources may have finalizers without a domain. */
@@ -51,7 +53,8 @@ export function validateObjectMeta(meta: ObjectMeta, rules: MetaRules): FieldErr
   return errors;
 }
 
-function validateNames(meta: ObjectMeta, { field, nameKind, namespaced }: MetaRules): FieldError[] {
+function validateNames(meta: ObjectMeta, rules: MetaRules): FieldError[] {
+  const { field, nameKind, namespaced, isUpdate } = rules;
   const errors: FieldError[] = [];
   const { name = '', generateName = '', namespace = '' } = meta;
   if (generateName !== '') {
@@ -59,6 +62,9 @@ function validateNames(meta: ObjectMeta, { field, nameKind, namespaced }: MetaRu
       errors.push(
         invalid(`${field}.generateName`, generateName, detail, adviseName(generateName, nameKind)),
       );
+    if (isUpdate === true && nameKind !== 'path-segment')
+      for (const detail of checkName(generateName, 'path-segment', true))
+        errors.push(invalid(`${field}.generateName`, generateName, detail));
   }
   if (name === '') errors.push(required(`${field}.name`, 'name or generateName is required'));
   else
@@ -100,12 +106,19 @@ export function validateAnnotations(
   annotations: Readonly<Record<string, string>> | undefined,
   field: string,
 ): FieldError[] {
-  const errors = validateAnnotationNames(annotations, field);
+  return validateAnnotationNames(annotations, field).concat(
+    validateAnnotationsSize(annotations, field),
+  );
+}
+
+export function validateAnnotationsSize(
+  annotations: Readonly<Record<string, string>> | undefined,
+  field: string,
+): FieldError[] {
   let bytes = 0;
   for (const key of Object.keys(annotations ?? {}))
     bytes += Buffer.byteLength(key) + Buffer.byteLength(annotations?.[key] ?? '');
-  if (bytes > maxAnnotationBytes) errors.push(tooLong(field, maxAnnotationBytes));
-  return errors;
+  return bytes > maxAnnotationBytes ? [tooLong(field, maxAnnotationBytes)] : [];
 }
 
 export function validateAnnotationNames(

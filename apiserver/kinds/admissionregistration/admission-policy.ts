@@ -53,6 +53,7 @@ import {
 import { nonBlankExpression, matchConditions } from './webhook-configuration/match-conditions.ts';
 import { matchRule } from './webhook-configuration/match-rules.ts';
 import { untouched } from '../validation/ratcheting.ts';
+import { declaredRequired } from '../validation/declared-formats.ts';
 
 const resourceRules = itemDefaults({ scope: '*' });
 const matchDefaults = defaults({
@@ -131,7 +132,7 @@ const policySpec = objectValidator(
 
 const bindingSpec = objectValidator({
   ...bindingFields,
-  validationActions: mustBeNonEmpty(
+  validationActions: declaredRequired(
     'at least one validation action is required',
     listWhere(
       (actions) => !(actions.includes('Deny') && actions.includes('Warn')),

@@ -43,6 +43,7 @@ import {
 } from '../validation/value-validators.ts';
 import { validateContainerResourceName } from '../validation/resource-names.ts';
 import { previouslyInvalid, untouched } from '../validation/ratcheting.ts';
+import { declaredRequired } from '../validation/declared-formats.ts';
 
 // Defaults and validates autoscaling/v1 HPAs as v2, like kube-apiserver. v1 carries the v2-only
 // fields in annotations, which would otherwise go unchecked.
@@ -189,7 +190,7 @@ const hpaSpec = objectValidator(
   {
     maxReplicas: fromRelease(
       36,
-      mustBeNonEmpty('must be set and greater than 0', atLeast(1)),
+      declaredRequired('must be set and greater than 0', atLeast(1)),
       atLeast(1, 'must be greater than 0'),
     ),
   },

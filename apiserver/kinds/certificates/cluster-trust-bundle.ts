@@ -6,7 +6,7 @@ import type { Incremental } from '../../apimachinery/incremental.ts';
 import type { KubeObject } from '../../apimachinery/kube-object.ts';
 import { pemBlocks } from '../../apimachinery/pem.ts';
 import { invalid, type FieldError } from '../../apimachinery/validation/field-error.ts';
-import { validateDns1123Subdomain } from '../../apimachinery/validation/names.ts';
+import { checkName } from '../../apimachinery/validation/names.ts';
 import { column, nameColumn, stringCell } from '../columns/cells.ts';
 import type { Kind } from '../kind.ts';
 import { parseCertificate } from '../validation/certificate-data.ts';
@@ -24,22 +24,25 @@ const maxBundleBytes = 1024 * 1024;
 /** Returns the prefix of the names of a signer's bundles, such as `example.com:signer:`. */
 export const bundleNamePrefix = (signer: string): string => `${signer.replaceAll('/', ':')}:`;
 
-function nameProblems(name: string, signer: string): readonly string[] {
+function nameProblems(name: string, signer: string, isPrefix: boolean): readonly string[] {
   if (signer === '')
     return name.includes(':')
       ? ['ClusterTrustBundle without signer name must not have ":" in its name']
-      : validateDns1123Subdomain(name);
+      : checkName(name, 'dns-subdomain', isPrefix);
   const prefix = bundleNamePrefix(signer);
   return name.startsWith(prefix)
-    ? validateDns1123Subdomain(name.slice(prefix.length))
+    ? checkName(name.slice(prefix.length), 'dns-subdomain', isPrefix)
     : [`ClusterTrustBundle for signerName ${signer} must be named with prefix ${prefix}`];
 }
 
-const checkName: ObjectValidator = (bundle, ctx) => {
-  const name = getString(bundle, 'metadata', 'name');
-  if (name === '') return;
-  for (const detail of nameProblems(name, getString(bundle, 'spec', 'signerName')))
-    ctx.invalid('metadata.name', name, detail);
+const checkNames: ObjectValidator = (bundle, ctx) => {
+  const signer = getString(bundle, 'spec', 'signerName');
+  for (const field of ['generateName', 'name']) {
+    const name = getString(bundle, 'metadata', field);
+    if (name === '') continue;
+    for (const detail of nameProblems(name, signer, field === 'generateName'))
+      ctx.invalid(`metadata.${field}`, name, detail);
+  }
 };
 
 /** Yields after each certificate, because a bundle can have a thousand of them. */
@@ -82,7 +85,7 @@ export const clusterTrustBundle: Kind = {
   selectableFields: { 'spec.signerName': { whenUnset: '' } },
 
   nameFormat: 'path-segment',
-  validate: createValidator(checkName, {
+  validate: createValidator(checkNames, {
     spec: { signerName: ifNonEmpty(signerName), trustBundle: maxBytes(maxBundleBytes) },
   }),
   validateCel: validateAnchors,

@@ -1,6 +1,6 @@
 // Strategy for PodCertificateRequest (KEP-4317), with which a kubelet asks a signer for a Pod's
 // certificate. The spec is immutable, and the signer writes the status once.
-import { createPublicKey, type KeyObject } from 'node:crypto';
+import { createPublicKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import { isSameKey } from '../../../runtime/collections/is-same-key.ts';
 import {
   getInt,
@@ -9,15 +9,11 @@ import {
   getString,
   isSet,
   decodedEqual,
+  asStringMap,
 } from '../../apimachinery/field-accessors.ts';
-import {
-  isJsonObject,
-  stringOrEmpty,
-  type JsonObject,
-  type KubeObject,
-} from '../../apimachinery/kube-object.ts';
+import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.ts';
 import { pemBlocks } from '../../apimachinery/pem.ts';
-import { parseDerCsr } from '../../pki/csr.ts';
+import { isCertificateRequest, parseDerCsr } from '../../pki/csr.ts';
 import { column, labelsCell, nameColumn } from '../columns/cells.ts';
 import type { Kind } from '../kind.ts';
 import { parseCertificate } from '../validation/certificate-data.ts';
@@ -27,7 +23,6 @@ import { signerName } from '../validation/signer-name.ts';
 import { isConditionTrue, withStatus } from '../validation/status.ts';
 import type { ValidationContext } from '../validation/validation-context.ts';
 import {
-  allOf,
   createUpdateValidator,
   createValidator,
   evenIfUnset,
@@ -38,14 +33,18 @@ import {
   skipsAbsent,
   type FieldValidator,
   type ObjectValidator,
+  mustBeNonEmpty,
+  stopAtFirstError,
 } from '../validation/validators.ts';
 import {
-  annotations,
   between,
   maxBytes,
   stringWhere,
   subdomain,
+  qualifiedName,
 } from '../validation/value-validators.ts';
+import { validateAnnotationsSize } from '../../apimachinery/validation/object-meta.ts';
+import { isEmailAddress } from '../../schema/structural/value-validation/formats.ts';
 
 const hourSeconds = 3600;
 const daySeconds = 24 * hourSeconds;
@@ -56,15 +55,22 @@ export function lifetimeRange(spec: JsonObject): { readonly min: number; readonl
   return { min: hourSeconds, max: isBuiltInSigner ? daySeconds : 91 * daySeconds };
 }
 
-/** These are validated like the annotations of an object, but each key needs a domain. */
-export const userAnnotations = allOf(
-  annotations,
-  skipsAbsent((value, ctx) => {
-    for (const key of isJsonObject(value) ? Object.keys(value) : [])
-      if (!key.includes('/'))
-        ctx.invalid('', key, 'must be a domain-prefixed key (such as "acme.io/foo")');
-  }),
+const domainPrefixedKey = mustBeNonEmpty(
+  stopAtFirstError(
+    qualifiedName,
+    stringWhere(
+      (key) => key.includes('/'),
+      'must be a domain-prefixed key (such as "acme.io/foo")',
+    ),
+  ),
 );
+
+/** These are validated like the annotations of an object, but each key needs a domain. */
+export const userAnnotations = skipsAbsent((value, ctx) => {
+  const entries = asStringMap(value);
+  for (const key of Object.keys(entries)) domainPrefixedKey(key.toLowerCase(), ctx);
+  ctx.errors.push(...validateAnnotationsSize(entries, ctx.path()));
+});
 
 /** Returns undefined unless the value is a Base64-encoded CSR that is signed by its own key. */
 function requestedKey(stub: string): KeyObject | undefined {
@@ -73,16 +79,34 @@ function requestedKey(stub: string): KeyObject | undefined {
 }
 
 const curves = ['prime256v1', 'secp384r1', 'secp521r1'];
+const maxStubBytes = 10 * 1024;
 
-const stubRequest: FieldValidator = (value, ctx) => {
-  const key = requestedKey(stringOrEmpty(value));
-  const { modulusLength, namedCurve } = key?.asymmetricKeyDetails ?? {};
-  if (key === undefined)
-    ctx.invalidWithoutValue('', 'must be a valid PKCS#10 request that is signed by its own key');
-  else if (modulusLength !== undefined && modulusLength !== 3072 && modulusLength !== 4096)
+const checkRequestedKey = (key: KeyObject, ctx: ValidationContext): void => {
+  const { modulusLength, namedCurve } = key.asymmetricKeyDetails ?? {};
+  if (modulusLength !== undefined && modulusLength !== 3072 && modulusLength !== 4096)
     ctx.invalid('', `${modulusLength}-bit modulus`, 'RSA keys must have modulus size 3072 or 4096');
   else if (namedCurve !== undefined && !curves.includes(namedCurve))
     ctx.invalid('', namedCurve, 'elliptic public keys must use curve P256, P384, or P521');
+};
+
+const stubRequest: FieldValidator = (value, ctx) => {
+  const der = Buffer.from(stringOrEmpty(value), 'base64');
+  if (der.length > maxStubBytes) {
+    ctx.tooLong('', maxStubBytes);
+    return;
+  }
+  const key = requestedKey(stringOrEmpty(value));
+  if (key !== undefined) checkRequestedKey(key, ctx);
+  else if (isCertificateRequest(der)) ctx.invalidWithoutValue('', 'invalid signature');
+  else ctx.invalidWithoutValue('', 'must be a valid PKCS#10 CSR');
+};
+
+/** The message also names the fields that only earlier API versions have. */
+const checkHasStub: ObjectValidator = (spec, ctx) => {
+  if (getString(spec, 'stubPKCS10Request') !== '') return;
+  const detail =
+    'exactly one of (stubPKCS10Request) or (pkixPublicKey, proofOfPossession) must be set';
+  ctx.invalidWithoutValue('', detail, { origin: 'incomplete' });
 };
 
 const uid = [stringWhere((text) => text !== '', 'must not be empty'), maxBytes(128)];
@@ -99,6 +123,7 @@ const spec = objectValidator(
     unverifiedUserAnnotations: userAnnotations,
     stubPKCS10Request: ifNonEmpty(stubRequest),
   },
+  checkHasStub,
   (spec, ctx) => {
     const { min, max } = lifetimeRange(spec);
     const lifetime = between(min, max, `must be in the range [${min}, ${max}]`);
@@ -149,9 +174,38 @@ const checkTransition: ObjectValidator<KubeObject> = (request, ctx) => {
     );
 };
 
+/** Returns the leaf's alternative names of one type. Node.js quotes an unusual name as JSON. */
+const alternativeNames = (leaf: X509Certificate, type: 'DNS' | 'email'): string[] =>
+  (leaf.subjectAltName ?? '')
+    .split(', ')
+    .filter((entry) => entry.startsWith(`${type}:`))
+    .map((entry) => entry.slice(`${type}:`.length))
+    .map((name) => (name.startsWith('"') ? String(JSON.parse(name)) : name));
+
+function checkAlternativeNames(leaf: X509Certificate, ctx: ValidationContext): void {
+  const reject = (name: string, detail: string): void => {
+    ctx.invalid('status.certificateChain', name, detail);
+  };
+  for (const name of alternativeNames(leaf, 'DNS')) {
+    if (name === '') reject(name, 'leaf certificate should not contain empty DNSName');
+    if (name.includes('..')) reject(name, "leaf certificate's DNSName should not contain '..'");
+    if (name.startsWith('.') || name.endsWith('.'))
+      reject(name, "leaf certificate's DNSName should not start or end with '.'");
+  }
+  for (const address of alternativeNames(leaf, 'email'))
+    if (!isEmailAddress(address))
+      reject(address, 'leaf certificate should not contain invalid EmailAddress');
+}
+
+const maxChainBytes = 100 * 1024;
+
 function checkCertificate(request: JsonObject, status: JsonObject, ctx: ValidationContext): void {
   const field = 'status.certificateChain';
   const chain = getString(status, 'certificateChain');
+  if (Buffer.byteLength(chain) > maxChainBytes) {
+    ctx.tooLong(field, maxChainBytes);
+    return;
+  }
   const blocks = [...pemBlocks(chain)];
   const [leaf, ...others] = blocks.map(({ text }) => parseCertificate(text));
   const key = requestedKey(getString(request, 'spec', 'stubPKCS10Request'));
@@ -163,11 +217,14 @@ function checkCertificate(request: JsonObject, status: JsonObject, ctx: Validati
       chain,
       'issued certificate chain must consist entirely of CERTIFICATE PEM blocks',
     );
-  else if (leaf === undefined || others.includes(undefined))
-    ctx.invalid(field, chain, 'issued certificate chain does not parse as valid X.509');
+  else if (leaf === undefined)
+    ctx.invalid(field, chain, 'leaf certificate does not parse as valid X.509');
+  else if (others.includes(undefined))
+    ctx.invalid(field, chain, 'intermediate certificate does not parse as valid X.509');
   else if (key === undefined || !isSameKey(key, leaf.publicKey))
     ctx.invalid(field, chain, 'leaf certificate was not issued to the requested public key');
   else {
+    checkAlternativeNames(leaf, ctx);
     const validity = { fromMs: Date.parse(leaf.validFrom), toMs: Date.parse(leaf.validTo) };
     checkTimes(status, validity, getInt(request, 'spec', 'maxExpirationSeconds'), ctx);
   }

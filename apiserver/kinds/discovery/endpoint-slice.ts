@@ -43,6 +43,7 @@ import { nonSpecialIp } from '../core/service/special-addresses.ts';
 import { validateDns1123Subdomain } from '../../apimachinery/validation/names.ts';
 import { ipWarnings } from '../validation/address-warnings.ts';
 import { untouched } from '../validation/ratcheting.ts';
+import { declaredRequired } from '../validation/declared-formats.ts';
 
 // Converts EndpointSlices that old clusters stored as discovery.k8s.io/v1beta1, which has no `zone`
 // field.
@@ -99,7 +100,11 @@ const topology: FieldValidator = (value, ctx) => {
 };
 
 const endpoint = objectValidator<string>({
-  addresses: [mustBeNonEmpty('must contain at least 1 address'), maxItems(100), eachItem(address)],
+  addresses: [
+    declaredRequired('must contain at least 1 address'),
+    maxItems(100),
+    eachItem(address),
+  ],
   nodeName: ifSet(subdomain),
   deprecatedTopology: topology,
   hostname: ifSet(dnsLabel),

@@ -14,6 +14,7 @@ import {
   fromRelease,
   ifNonEmpty,
   reportLevelsUp,
+  isRepeated,
 } from '../validation/validators.ts';
 import { isEmpty, getStrings } from '../../apimachinery/field-accessors.ts';
 import {
@@ -89,6 +90,14 @@ export const constraintAttributeName = fromRelease(
 
 /** Validates the field that identifies a list item. From 1.35 on, the error names the item. */
 export const uniqueKey = fromRelease(35, reportLevelsUp(1, unique), unique);
+
+/** Like `uniqueKey`, for the lists whose error quotes the whole item from 1.37 on. */
+export const uniqueItem =
+  (key: string): ObjectValidator =>
+  (item, ctx) => {
+    if (!ctx.release.hasRule(37)) ctx.check(key, item[key], uniqueKey);
+    else if (isRepeated(item[key], ctx)) ctx.duplicate('', item);
+  };
 
 /** Validates the keys of a map. From 1.36 on, an error names the map instead of the entry. */
 export const mapKeys = (key: FieldValidator): FieldValidator =>

@@ -7,7 +7,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.ts';
-import { bindingConditions, poolName, deviceTolerations, uniqueKey } from './device-attributes.ts';
+import { bindingConditions, poolName, deviceTolerations, uniqueItem } from './device-attributes.ts';
 import { nodeSelector } from '../core/pod/node-selector.ts';
 import {
   createUpdateValidator,
@@ -40,7 +40,10 @@ import {
   interfaceAddress,
   maxItems,
   oneOf,
+  stringWhere,
 } from '../validation/value-validators.ts';
+import { declaredDriverName } from '../validation/declared-formats.ts';
+import { validateLongName } from '../../apimachinery/validation/names.ts';
 
 /**
  * Returns the names of all requests, and of `firstAvailable` subrequests as `request/subrequest`.
@@ -86,33 +89,52 @@ const opaqueObject: FieldValidator = (value, ctx) => {
 };
 
 export const opaqueDeviceConfig = mustBeSet({
-  driver: csiDriverName,
+  driver: declaredDriverName,
   parameters: mustBeSet(opaqueObject),
 });
 
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
-const shareId = ifSet(
-  stringFormat((id) => {
-    if (uuid.test(id)) return [];
-    if (uuid.test(id.toLowerCase()))
-      return [
-        'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters',
-      ];
-    const detail = id.length === 36 ? 'format' : `length: ${id.length}`;
-    return [`error validating uid: invalid UUID ${detail}`];
-  }),
+const earlierShareId = stringFormat((id) => {
+  if (uuid.test(id)) return [];
+  if (uuid.test(id.toLowerCase()))
+    return [
+      'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters',
+    ];
+  const detail = id.length === 36 ? 'format' : `length: ${id.length}`;
+  return [`error validating uid: invalid UUID ${detail}`];
+});
+const shareId = fromRelease(
+  37,
+  stringWhere((id) => uuid.test(id), 'must be a lowercase UUID in 8-4-4-4-12 format'),
+  earlierShareId,
 );
 const deviceIdFields = {
   driver: csiDriverName,
   pool: poolName,
   device: dnsLabel,
-  shareID: shareId,
+  shareID: ifSet(shareId),
+};
+
+/** The format `k8s-resource-pool-name`, whose errors give the position of a segment. */
+const declaredPoolName = mustBeNonEmpty(maxBytes(253), (name, ctx) => {
+  for (const [index, segment] of stringOrEmpty(name).split('/').entries()) {
+    if (ctx.isFull) return;
+    if (segment === '') ctx.invalid('', name, `segment ${index}: must not be empty`);
+    else
+      for (const detail of validateLongName(segment))
+        ctx.invalid('', segment, `segment ${index}: ${detail}`);
+  }
+});
+const resultIdFields = {
+  ...deviceIdFields,
+  driver: declaredDriverName,
+  pool: fromRelease(37, declaredPoolName, poolName),
 };
 
 /** Validates an allocation result, which may only refer to requests of the claim. */
 function allocationValidator(requestNames: ReadonlySet<string>): FieldValidator {
   const result = allOf(
-    { request: requestNameRef(requestNames), ...deviceIdFields },
+    { request: requestNameRef(requestNames), ...resultIdFields },
     bindingConditions,
     { tolerations: fromRelease(37, deviceTolerations) },
   );
@@ -150,8 +172,10 @@ const checkAllocation: ObjectValidator<KubeObject> = (claim, ctx) => {
       next,
       allocationValidator(deviceRequestNames(getObject(claim, 'spec', 'devices'))),
     );
-  else if (!decodedEqual(next, before))
-    ctx.invalid('status.allocation', next, 'field is immutable');
+  else if (decodedEqual(next, before)) return;
+  else if (ctx.release.hasRule(37))
+    ctx.invalid('status.allocation', null, 'field cannot be modified once set');
+  else ctx.invalid('status.allocation', next, 'field is immutable');
 };
 
 const deviceId = (device: JsonObject): string =>
@@ -209,11 +233,14 @@ const reservedForFields = objectValidator<KubeObject>({
   reservedFor: [
     maxItems(256),
     eachItem(
-      objectValidator({
-        resource: mustBeNonEmpty(),
-        name: mustBeNonEmpty(),
-        uid: mustBeNonEmpty(uniqueKey),
-      }),
+      objectValidator(
+        {
+          resource: mustBeNonEmpty(),
+          name: mustBeNonEmpty(),
+          uid: mustBeNonEmpty(),
+        },
+        uniqueItem('uid'),
+      ),
     ),
   ],
 });

@@ -9,7 +9,7 @@ import {
   requestNameRefs,
   deviceRequestNames,
 } from './resource-claim-status.ts';
-import { constraintAttributeName, deviceTolerations, uniqueKey } from './device-attributes.ts';
+import { constraintAttributeName, deviceTolerations, uniqueItem } from './device-attributes.ts';
 import {
   claimSelectorErrors,
   deviceClassSelectorErrors,
@@ -30,7 +30,7 @@ import {
   createUpdateValidator,
   immutable,
   declaredImmutable,
-  isRepeated,
+  type FieldValidator,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -48,9 +48,12 @@ import {
   oneOf,
   subdomain,
   stringWhere,
+  stringFormat,
 } from '../validation/value-validators.ts';
 import { templateMeta } from '../core/persistent-volume-claim/claim-spec.ts';
 import { untouched } from '../validation/ratcheting.ts';
+import { declaredSubdomain } from '../validation/declared-formats.ts';
+import { validateQualifiedName } from '../../apimachinery/validation/names.ts';
 
 function formatClaimState(claim: JsonObject): string {
   const states: string[] = [];
@@ -90,27 +93,24 @@ const selectors = allOf(
   eachItem({ cel: mustBeSet(objectValidator({ expression: maxBytes(maxSelectorBytes) })) }),
 );
 
-const deviceRequest = objectValidator(
-  {
-    tolerations: deviceTolerations,
-    deviceClassName: mustBeNonEmpty(subdomain),
-    allocationMode: oneOf('All', 'ExactCount'),
-    selectors,
-  },
-  checkCount,
-);
+const deviceRequest = (className: FieldValidator): FieldValidator =>
+  objectValidator(
+    {
+      tolerations: deviceTolerations,
+      deviceClassName: mustBeNonEmpty(className),
+      allocationMode: oneOf('All', 'ExactCount'),
+      selectors,
+    },
+    checkCount,
+  );
 
 const exactlyOneMessage = 'exactly one of `exactly` or `firstAvailable` is required';
 
-const requestName = objectValidator({ name: dnsLabel }, (request, ctx) => {
-  // From 1.37 on, the error quotes the whole request.
-  if (!ctx.release.hasRule(37)) ctx.check('name', request['name'], uniqueKey);
-  else if (isRepeated(request['name'], ctx)) ctx.duplicate('', request);
-});
+const requestName = objectValidator({ name: dnsLabel }, uniqueItem('name'));
 
 const requestAlternatives = objectValidator({
-  exactly: deviceRequest,
-  firstAvailable: [maxItems(8), eachItem([requestName, deviceRequest])],
+  exactly: deviceRequest(subdomain),
+  firstAvailable: [maxItems(8), eachItem([requestName, deviceRequest(declaredSubdomain)])],
 });
 
 const checkRequestUnion: ObjectValidator = (request, ctx) => {
@@ -165,6 +165,22 @@ const validateClaimSelectors = claimSelectorErrors('spec', (claim) => getObject(
 /** frontdesk 0.2.0 stored selectors that do not compile. */
 const unchangedSelector = untouched(/^(.*\.selectors\[\d+\]\.cel\.expression)$/);
 
+/** The format `k8s-extended-resource-name`. A quota prefixes the name with `requests.`. */
+function validateExtendedResourceName(name: string): string[] {
+  const details: string[] = [];
+  if (!name.includes('/'))
+    details.push("a name must be a domain-prefixed path, such as 'example.com/my-prop'");
+  if (name.includes('kubernetes.io/')) details.push('must not have "kubernetes.io/" domain');
+  if (name.startsWith('requests.')) details.push('must not have "requests." prefix');
+  return [...details, ...validateQualifiedName(`requests.${name}`)];
+}
+
+const extendedResourceName = fromRelease(
+  37,
+  stringFormat(validateExtendedResourceName),
+  stringWhere(isExtendedResource, 'must be a valid extended resource name'),
+);
+
 export const deviceClass: Kind = {
   hasGeneration: true,
   returnsDeletedObject: true,
@@ -174,9 +190,7 @@ export const deviceClass: Kind = {
     spec: {
       selectors,
       config: [maxItems(32), eachItem({ opaque: opaqueDeviceConfig })],
-      extendedResourceName: ifSet(
-        stringWhere(isExtendedResource, 'must be a valid extended resource name'),
-      ),
+      extendedResourceName: ifSet(extendedResourceName),
     },
   }),
   validateCel: deviceClassSelectorErrors,

@@ -29,6 +29,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
+  fromRelease,
 } from '../validation/validators.ts';
 import {
   getObject,
@@ -123,6 +124,16 @@ const valueFields = {
 };
 const oneValueMessage = 'exactly one value must be specified';
 
+const checkDeclaredValue: ObjectValidator = (attribute, ctx) => {
+  const fields = Object.values(valueFields);
+  const present = fields.filter((field) => isSet(attribute, field));
+  const choices = quoted(fields).join(', ');
+  if (present.length === 0)
+    ctx.invalid('', '', `must specify one of: ${choices}`, { origin: 'incomplete' });
+  if (present.length > 1)
+    ctx.invalid('', `{${present.join(', ')}}`, `must specify exactly one of: ${choices}`);
+};
+
 const checkValue: ObjectValidator = (attribute, ctx) => {
   const present = Object.values(valueFields).filter((field) => isSet(attribute, field));
   if (present.length === 0 && ctx.release.hasRule(35))
@@ -146,7 +157,7 @@ const attribute = objectValidator(
       maxBytes(64),
     ),
   },
-  checkValue,
+  fromRelease(37, objectValidator(checkDeclaredValue), objectValidator(checkValue)),
 );
 
 const maxAttributesAndCapacities = 32;
@@ -199,8 +210,11 @@ const checkDevices: ObjectValidator = (spec, ctx) => {
     spec['devices'],
     stopAtFirstError(maxItems(usesAdvancedFields ? 64 : 128), eachItem(device)),
   );
+  // A gate that is off also drops an empty list.
+  const hasCounters =
+    isNonNil(spec, 'sharedCounters') && ctx.release.isEnabled('DRAPartitionableDevices');
   if (!ctx.release.hasRule(35)) checkCounterReferences(spec, ctx);
-  else if (isNonNil(spec, 'sharedCounters') && isNonNil(spec, 'devices'))
+  else if (hasCounters && isNonNil(spec, 'devices'))
     ctx.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
 };
 

@@ -26,9 +26,10 @@ import {
   isSet,
 } from '../../apimachinery/field-accessors.ts';
 import { asQuantity, isNegative } from '../validation/quantities.ts';
-import { dnsLabel, maxItems } from '../validation/value-validators.ts';
+import { maxItems } from '../validation/value-validators.ts';
 import type { ValidationContext } from '../validation/validation-context.ts';
-import { mapKeys, uniqueKey } from './device-attributes.ts';
+import { mapKeys, uniqueItem } from './device-attributes.ts';
+import { declaredLabel } from '../validation/declared-formats.ts';
 
 const maxCounters = 32;
 
@@ -37,17 +38,22 @@ const counters = mustBeNonEmpty(
     const count = isJsonObject(value) ? Object.keys(value).length : 0;
     if (count === 0) ctx.required();
     if (count > maxCounters) ctx.tooMany('', count, maxCounters);
-  }, mapKeys(dnsLabel)),
+  }, mapKeys(declaredLabel)),
 );
 
 export const sharedCounters = [
   maxItems(8),
-  eachItem({ name: mustBeNonEmpty(dnsLabel, uniqueKey), counters }),
+  eachItem(objectValidator({ name: mustBeNonEmpty(declaredLabel), counters }, uniqueItem('name'))),
 ] as const;
 
 export const consumesCounters = [
   maxItems(2),
-  eachItem({ counterSet: mustBeNonEmpty(dnsLabel, uniqueKey), counters }),
+  eachItem(
+    objectValidator(
+      { counterSet: mustBeNonEmpty(declaredLabel), counters },
+      uniqueItem('counterSet'),
+    ),
+  ),
 ] as const;
 
 /** Before Kubernetes 1.35, a device could consume only the counters of its own ResourceSlice. */

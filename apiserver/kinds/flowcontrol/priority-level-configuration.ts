@@ -3,7 +3,7 @@
 import { column, withNameAndAge } from '../columns/cells.ts';
 import type { Kind } from '../kind.ts';
 import type { Column } from '../resource.ts';
-import { dependingOn, noneOf } from '../validation/union-validators.ts';
+import { dependingOn } from '../validation/union-validators.ts';
 import { defaultObject, defaults, whenEmpty } from '../validation/defaults.ts';
 import {
   createValidator,
@@ -16,14 +16,25 @@ import {
   createStatusValidator,
   fromRelease,
   type FieldValidator,
+  ifSet,
 } from '../validation/validators.ts';
 import { getInt, isSet, getString } from '../../apimachinery/field-accessors.ts';
 import { withStatus } from '../validation/status.ts';
 import { checkMandatorySpec } from './bootstrap-config.ts';
-import { atLeast, atMost, between, oneOf } from '../validation/value-validators.ts';
+import { atLeast, atMost, between, oneOf, forbidden } from '../validation/value-validators.ts';
 
 const unionType = (...types: readonly string[]): FieldValidator =>
   fromRelease(36, mustBeNonEmpty(oneOf(...types)), oneOf(...types));
+
+/**
+ * Requires or forbids the member of a union, as its type decides. From 1.37 on, these errors have no
+ * detail, and an unknown type forbids each member.
+ */
+const requiredMember = (detail: string, member: FieldValidator): FieldValidator =>
+  fromRelease(37, mustBeSet(member), mustBeSet(detail, member));
+const forbiddenMember = (detail: string): FieldValidator =>
+  ifSet(fromRelease(37, forbidden(''), forbidden(detail)));
+const memberOfUnknownType = ifSet(fromRelease(37, forbidden('')));
 
 const positive = atLeast(1, 'must be positive');
 
@@ -62,13 +73,16 @@ const limited = objectValidator(
       objectValidator(
         { type: unionType('Queue', 'Reject') },
         dependingOn('type', {
-          Reject: noneOf(['queuing'], 'must be nil if limited.limitResponse.type is not Limited'),
+          Reject: {
+            queuing: forbiddenMember('must be nil if limited.limitResponse.type is not Limited'),
+          },
           Queue: {
-            queuing: mustBeSet(
+            queuing: requiredMember(
               'must not be empty if limited.limitResponse.type is Limited',
               queuing,
             ),
           },
+          otherwise: { queuing: memberOfUnknownType },
         }),
       ),
     ),
@@ -85,12 +99,15 @@ const level = objectValidator(
     spec: objectValidator(
       { type: unionType('Exempt', 'Limited') },
       dependingOn('type', {
-        Exempt: objectValidator(noneOf(['limited'], 'must be nil if the type is not Limited'), {
+        Exempt: {
+          limited: forbiddenMember('must be nil if the type is not Limited'),
           exempt: objectValidator(shares),
-        }),
-        Limited: objectValidator(noneOf(['exempt'], 'must be nil if the type is Limited'), {
-          limited: mustBeSet('must not be empty when type is Limited', limited),
-        }),
+        },
+        Limited: {
+          exempt: forbiddenMember('must be nil if the type is Limited'),
+          limited: requiredMember('must not be empty when type is Limited', limited),
+        },
+        otherwise: { exempt: memberOfUnknownType, limited: memberOfUnknownType },
       }),
     ),
   },

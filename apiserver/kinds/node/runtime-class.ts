@@ -14,10 +14,12 @@ import {
   reportAs,
   declaredImmutable,
   createUpdateValidator,
+  mustBeNonEmpty,
 } from '../validation/validators.ts';
 import { getStringMap } from '../../apimachinery/field-accessors.ts';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.ts';
 import { dnsLabel, labels } from '../validation/value-validators.ts';
+import { declaredLabel } from '../validation/declared-formats.ts';
 
 /** Rejects a toleration that is identical to an earlier one in the list. */
 const uniqueToleration: FieldValidator = (toleration, ctx) => {
@@ -25,7 +27,7 @@ const uniqueToleration: FieldValidator = (toleration, ctx) => {
 };
 
 const runtime = objectValidator({
-  handler: dnsLabel,
+  handler: fromRelease(36, mustBeNonEmpty(declaredLabel), dnsLabel),
   overhead: objectValidator((overhead, ctx) => {
     resourceLimits(overhead['podFixed'], ctx);
   }),

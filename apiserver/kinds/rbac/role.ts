@@ -9,10 +9,11 @@ import {
 } from '../validation/validators.ts';
 import { isEmpty, getStrings } from '../../apimachinery/field-accessors.ts';
 import { labelSelector } from '../validation/value-validators.ts';
+import { declaredRequired } from '../validation/declared-formats.ts';
 
 const policyRule = (isNamespaced: boolean): FieldValidator =>
   objectValidator(
-    { verbs: mustBeNonEmpty('verbs must contain at least one value') },
+    { verbs: declaredRequired('verbs must contain at least one value') },
     (rule, ctx) => {
       const urls = getStrings(rule, 'nonResourceURLs');
       if (urls.length === 0) {

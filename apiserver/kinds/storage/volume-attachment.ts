@@ -18,9 +18,10 @@ import {
 } from '../validation/validators.ts';
 import { getBool, isSet } from '../../apimachinery/field-accessors.ts';
 import { withStatus } from '../validation/status.ts';
-import { between, csiDriverName, subdomain, maxBytes } from '../validation/value-validators.ts';
+import { between, subdomain, maxBytes } from '../validation/value-validators.ts';
 import { stringOrEmpty } from '../../apimachinery/kube-object.ts';
 import { inlineVolumeSpec } from '../core/persistent-volume.ts';
+import { declaredDriverName } from '../validation/declared-formats.ts';
 
 const source = stopAtFirstError(
   objectValidator((source, ctx) => {
@@ -42,7 +43,7 @@ const spec = objectValidator({
 });
 
 /** Before 1.36, only a create checks these. */
-const names = { attacher: csiDriverName, source: { persistentVolumeName: ifSet(subdomain) } };
+const names = { attacher: declaredDriverName, source: { persistentVolumeName: ifSet(subdomain) } };
 
 // Before 1.37, kube-apiserver enforces 1 KiB, but its message has another limit.
 const earlierMessage: FieldValidator = (text, ctx) => {

@@ -6,17 +6,17 @@ const policies = '/apis/admissionregistration.k8s.io/v1';
 const core = '/api/v1/namespaces/default';
 const apps = '/apis/apps/v1/namespaces/default';
 
-const gpu = { name: 'gpu', exactly: { deviceClassName: 'gpu' } };
-const claim = (devices, patches = []) => ({
+export const gpu = { name: 'gpu', exactly: { deviceClassName: 'gpu' } };
+export const claim = (devices, patches = []) => ({
   path: claims,
   object: { spec: { devices: { requests: [gpu], ...devices } } },
   patches,
 });
-const allocated = (result) => {
+export const allocated = (result) => {
   const results = [{ request: 'gpu', driver: 'a.example.com', pool: 'a', device: 'a', ...result }];
   return ['status', { status: { allocation: { devices: { results } } } }];
 };
-const slice = (devices, read?) => ({
+export const slice = (devices, read?) => ({
   path: `${dra}/resourceslices`,
   object: {
     spec: {
@@ -172,6 +172,10 @@ export const casesOfOtherKinds = {
     path: `${dra}/deviceclasses`,
     object: { spec: {} },
     ...invalidPrefix,
+  },
+  'an invalid generateName of a ClusterTrustBundle': {
+    path: '/apis/certificates.k8s.io/v1/clustertrustbundles',
+    object: { metadata: { name: 'a', generateName: '*' }, spec: { trustBundle: 'none' } },
   },
   'an invalid generateName of a NetworkPolicy': {
     path: '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies',

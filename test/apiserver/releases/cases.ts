@@ -1,9 +1,10 @@
 // Writes that each pin one rule of Kubernetes 1.34 to 1.37. answers.json has the answers of
-// kube-apiserver, which record.ts writes. Those for 1.35 follow upstream's defaulting and validation.
+// kube-apiserver, which record.ts writes.
 //
 // A case creates `object` at `path`, sends each of `patches` as a merge patch, and reads the field
 // `read` of the result. A case with a `schema` is about a custom resource that has it for `spec`.
 import { casesOfOtherKinds } from './cases-of-other-kinds.ts';
+import { declarativeCases } from './declarative-cases.ts';
 
 const core = '/api/v1/namespaces/default';
 const container = (name, fields = {}) => ({ name, image: 'shop:1', ...fields });
@@ -43,10 +44,17 @@ const restartedInit = (policy, podPolicy) =>
 const resizeInit = (fields) => ({
   patches: [['resize', { spec: { initContainers: [container('init', fields)] } }]],
 });
+const podCertificate = {
+  signerName: 'example.com/a',
+  keyType: 'ED25519',
+  keyPath: 'key',
+  userAnnotations: { '': 'a', Plain: 'a', 'a b': 'a', 'Example.com/Valid': 'a' },
+};
 const gpu = { name: 'gpu', exactly: { deviceClassName: 'gpu' } };
 
 export const cases = {
   ...casesOfOtherKinds,
+  ...declarativeCases,
   'an int32 whose maximum is too large': custom({ ...int32, maximum: 4294967295 }, 65000),
   'an int32 whose minimum is too small': custom({ ...int32, minimum: -4294967295 }, 1),
   'an int32 whose multipleOf is too large': custom({ ...int32, multipleOf: 2 ** 32 }, 0),
@@ -176,6 +184,31 @@ export const cases = {
     { ...cpu('500m'), containers: [container('app', cpu('100m'))] },
     { patches: [['resize', { spec: { containers: [container('app', cpu('200m'))] } }]] },
   ),
+  'a container with 21 restart rules': pod({
+    containers: [
+      container('app', { restartPolicy: 'Never', restartPolicyRules: Array(21).fill(restartRule) }),
+    ],
+  }),
+  'a resize that adds a Pod-level claim': pod(
+    {},
+    { patches: [['resize', { spec: { resources: { claims: [{ name: 'gpu' }] } } }]] },
+  ),
+  'an empty first address of a Pod': pod(
+    {},
+    { patches: [['status', { status: { podIPs: [{}] } }]] },
+  ),
+  'a slash in the generateName of an update': pod(
+    {},
+    { patches: [['', { metadata: { generateName: 'a/b' } }]] },
+  ),
+  'invalid keys of userAnnotations': pod({
+    volumes: [{ name: 'v', projected: { sources: [{ podCertificate }] } }],
+  }),
+  'an empty name of a projected trust bundle': pod({
+    volumes: [
+      { name: 'v', projected: { sources: [{ clusterTrustBundle: { name: '', path: 'a' } }] } },
+    ],
+  }),
   'a workloadRef': pod(
     { workloadRef: { name: 'training', podGroup: 'workers' } },
     { read: 'spec.workloadRef' },

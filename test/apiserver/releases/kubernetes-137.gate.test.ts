@@ -1,5 +1,6 @@
 // Tests the changes of Kubernetes 1.37, each beside the answer of the default release.
 import { TestServer } from '../../support/servers/running-server.ts';
+import { allocated, claim } from './cases-of-other-kinds.ts';
 import { customRequests, observe } from './observe.ts';
 
 let older: TestServer;
@@ -216,6 +217,14 @@ it.each([
   expect(await inBoth((api) => observe(api, title, testCase))).toEqual([
     ['accepted with the field unset'],
     [expected],
+  ]);
+});
+
+it('1.37 rejects a change of an allocation without quoting it', async () => {
+  const testCase = claim({}, [allocated({}), allocated({ device: 'b' })]);
+  expect(await inBoth((api) => observe(api, 'allocation', testCase))).toEqual([
+    [expect.stringMatching(/^status\.allocation: Invalid value: \{.*\}: field is immutable$/)],
+    ['status.allocation: Invalid value: null: field cannot be modified once set'],
   ]);
 });
 

@@ -6,6 +6,7 @@ import { removeField } from './values.ts';
 const apply = /^apply/;
 const microTime = '2020-01-02T03:04:05.000006Z';
 const crdField = 'spec.versions.0.schema.openAPIV3Schema.properties.app';
+const claimStatuses = 'status.nodeAllocatableResourceClaimStatuses';
 const containerResources = /[cC]ontainers\.0\.resources\.(limits|requests)$/;
 const isOtherResource = (resources) =>
   Object.keys(resources ?? {}).some((name) => !['cpu', 'memory'].includes(name));
@@ -224,6 +225,27 @@ export const knownDifferences = [
     onlyOurs: /^299 - "unknown field/,
     // `app` is the key of each generated map.
     normalize: (line) => line.replaceAll('.app.', '.'),
+  },
+  {
+    reason: "an apply owns the items of a Pod's nodeAllocatableResourceClaimStatuses, not the list",
+    since: 37,
+    example: ['Pod apply status', { [`${claimStatuses}.0.resourceClaimName`]: 'web' }],
+    verb: apply,
+    path: /^status\.nodeAllocatableResourceClaimStatuses\b/,
+    onlyReal: /^\w+\/status\.f:status\.f:nodeAllocatableResourceClaimStatuses\.k:/,
+    onlyOurs: /^\w+\/status\.f:status\.f:nodeAllocatableResourceClaimStatuses=\{\}$/,
+  },
+  {
+    reason: "an apply cannot repeat an item of a Pod's nodeAllocatableResourceClaimStatuses",
+    since: 37,
+    example: [
+      'Pod apply status',
+      { [claimStatuses]: [{ resourceClaimName: 'web' }, { resourceClaimName: 'web' }] },
+    ],
+    verb: apply,
+    path: /^status\.nodeAllocatableResourceClaimStatuses$/,
+    codes: /^500 200/,
+    realErrors: /nodeAllocatableResourceClaimStatuses: duplicate entries for key/,
   },
   {
     reason: 'the message prints a Go struct',

@@ -10,13 +10,6 @@ const differencesOfEarlierReleases = [
     input: /restartPolicy",null.*Rules",\[\{/,
   },
   { ours: /^.*Rules\[0\]\.action .*\n.*Rules\[0\]\.exitCodes .*$/, input: /"Always".*\[\{\}\]/ },
-  { real: /^.*Rules.* more than (20|255) bytes$/, ours: /^.*Rules.* at most (20|255) items$/ },
-  { ours: /^.*requestMappings\[1\]\.requestName .* Duplicate value: "a"$/ },
-  {
-    real: /^code 422(\n.*requestMappings\[1\].* Duplicate value.*){2}$/,
-    ours: /^\.metadata\.generation = 1\ncode 200$/,
-    input: /"requestName":"b"/,
-  },
   // From 1.36 on, the status shows a failed container before a completed one.
   { real: /^.* Status: Completed$/, ours: /^.* Status: (ExitCode:1|Signal:9)$/ },
 ];
@@ -28,7 +21,6 @@ const knownDifferences = [
   { real: /^.* apparmor type in annotation and field must match$/, input: /docker\/default/ },
   { real: /^spec\.clusterIPs\[1\] .* expected an IPv4 value.*$/, input: /SingleStack/ },
   { real: /^.*\.signerName .* must be a valid signer name$/, input: /signerName",""/ },
-  { real: /^.*Invalid value: "": not a valid clustertrustbundlename.*$/ },
   { ours: /^.*Domain doesn't match the NetBios nor the DNS format$/, input: /d\{62\}\.e/ },
   {
     real: /^.*first value must match `clusterIP`$/,

@@ -17,6 +17,7 @@ import {
   reportAs,
   unique,
   uniqueBy,
+  skipsAbsent,
 } from '../../validation/validators.ts';
 import {
   getObjects,
@@ -115,18 +116,28 @@ const checkRulesHavePolicy: ObjectValidator = (container, ctx) => {
     ctx.required('restartPolicy', 'must specify restartPolicy when restart rules are used');
 };
 
+/** Before 1.36, the error about a long list of rules or exit codes is that for a long string. */
+const maxRuleItems = (max: number): FieldValidator =>
+  fromRelease(
+    36,
+    maxItems(max),
+    skipsAbsent((list, ctx) => {
+      if (Array.isArray(list) && list.length > max) ctx.tooLong('', max);
+    }),
+  );
+
 /** Validates a container's `restartPolicy` and the exit code rules that override it (KEP-5307). */
 const restartRules = objectValidator(
   { restartPolicy: ifSet(oneOf('Always', 'Never', 'OnFailure')) },
   ifAnySet(['restartPolicyRules'], checkRulesHavePolicy),
   {
     restartPolicyRules: [
-      maxItems(20),
+      maxRuleItems(20),
       eachItem({
         action: oneOf('Restart', 'RestartAllContainers'),
         exitCodes: mustBeNonEmpty('must be specified', {
           operator: oneOf('In', 'NotIn'),
-          values: maxItems(255),
+          values: maxRuleItems(255),
         }),
       }),
     ],

@@ -73,15 +73,15 @@ const serviceAccountToken = objectValidator(
 );
 
 const namedBundle = objectValidator({
-  name: mustBeNonEmpty(
-    'must be a valid object name',
+  name: [
+    mustBeNonEmpty('must be a valid object name'),
     // The name of a signer's bundle starts with the signer name, which ends in a colon.
     stringFormat((name) =>
       validateDns1123Subdomain(name.slice(name.lastIndexOf(':') + 1)).map(
         (detail) => `not a valid clustertrustbundlename: ${detail}`,
       ),
     ),
-  ),
+  ],
   labelSelector: ifSet(alwaysInvalid('labelSelector must be unset if name is specified')),
 });
 const signedBundle = objectValidator({

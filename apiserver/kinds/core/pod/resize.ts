@@ -134,7 +134,8 @@ const checkPodLevelResize: ResizeValidator = (pod, ctx) => {
   const next = getObject(pod, 'spec') ?? {};
   const old = getObject(ctx.old, 'spec') ?? {};
   if (!hasPodLevelResources(old) && !hasPodLevelResources(next)) {
-    if (isSet(old, 'resources') !== isSet(next, 'resources'))
+    // Pod-level claims have an error of their own.
+    if (isSet(old, 'resources') !== isSet(next, 'resources') && !isSet(next, 'resources', 'claims'))
       ctx.forbidden('spec', 'only cpu and memory resources are mutable');
   } else if (isSet(old, 'resources') && !isSet(next, 'resources'))
     ctx.forbidden('spec.resources', 'pod-level resources cannot be removed');

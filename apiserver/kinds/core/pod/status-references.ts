@@ -85,9 +85,11 @@ const requestMapping = objectValidator<ItemsByName>((mapping, ctx) => {
     );
   // kube-apiserver leaves the list out of this error's path.
   ctx.checkElsewhere(2, 'requestName', mapping['requestName'], dnsLabel);
-  if (isRepeated(`${name}\n${resource}\n${getString(mapping, 'requestName')}`, ctx))
-    for (const field of ['containerName', 'resourceName', 'requestName'])
-      ctx.duplicate(field, getString(mapping, field));
+  // Before 1.35, a container's resource can have only one request.
+  const keyFields = ['containerName', 'resourceName'];
+  if (ctx.release.hasRule(35)) keyFields.push('requestName');
+  if (isRepeated(keyFields.map((field) => getString(mapping, field)).join('\n'), ctx))
+    for (const field of keyFields) ctx.duplicate(field, getString(mapping, field));
 });
 
 const id = between(0, 2 ** 31 - 1);

@@ -88,6 +88,17 @@ const addresses = ifSet(
   },
 );
 
+/** Defaulting copies each of `podIP` and `podIPs[0]` to the other, unless that address is empty. */
+const checkFirstPodIp: ObjectValidator = (status, ctx) => {
+  const podIps = getObjects(status, 'podIPs').map((item) => ({ IP: getString(item, 'ip') }));
+  if (podIps[0]?.IP === '' && ctx.release.hasRule(37))
+    ctx.invalid(
+      'status.podIPs',
+      podIps,
+      'podIP and podIPs must either both be set or both be unset',
+    );
+};
+
 const generation = atLeast(0, 'must be a non-negative integer');
 const checkQosClassUnchanged = immutableFields('status.qosClass');
 
@@ -109,6 +120,7 @@ export const checkPodStatus: ObjectValidator<KubeObject> = (pod, ctx) => {
   ctx.check('status.observedGeneration', status['observedGeneration'], generation);
   checkStatusReferences(pod, ctx);
   ctx.check('status.podIPs', status['podIPs'], addresses);
+  checkFirstPodIp(status, ctx);
   ctx.check('status.hostIPs', status['hostIPs'], addresses);
   const [first] = getObjects(status, 'hostIPs');
   if (first !== undefined && getString(first, 'ip') !== getString(status, 'hostIP'))

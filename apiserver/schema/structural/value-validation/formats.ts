@@ -88,7 +88,7 @@ function hostname(text: string): boolean {
 const isDotAtom = (text: string): boolean => !/^$|^\.|\.\.|\.$|[\s@<>()[\],;:"]/.test(text);
 
 /** An address, which may be in angle brackets after a display name. */
-function email(text: string): boolean {
+export function isEmailAddress(text: string): boolean {
   const address = /^(?:"[^"]*" *|[^@<>[\],;:"]*)<([^<>]*)>$/.exec(text)?.[1] ?? text;
   const [, quoted, local = '', domain = ''] =
     /^ *(?:("[^"]+")|([^ @]+))@([^ ]+) *$/.exec(address) ?? [];
@@ -114,7 +114,7 @@ const formats: Readonly<Record<string, Check>> = {
   'date-time': dateTime,
   datetime: dateTime,
   duration: (text) => parseDurationFormat(text) !== undefined,
-  email,
+  email: isEmailAddress,
   hexcolor: matching(/^#?([0-9a-f]{3}|[0-9a-f]{6})$/i),
   hostname,
   ipv4: (text) => text.includes('.') && parseLegacyIp(text) !== undefined,

@@ -1,5 +1,5 @@
-// The messages are those of kube-apiserver 1.34.3 for certificates.k8s.io/v1alpha1, except those
-// about stubPKCS10Request and annotations, which that version lacks.
+// The messages are those of ValidatePodCertificateRequestCreate and of
+// ValidatePodCertificateRequestStatusUpdate in Kubernetes 1.37.
 import { createPublicKey } from 'node:crypto';
 import { pemBlocks } from '../../../../apiserver/apimachinery/pem.ts';
 import { formatTime } from '../../../../apiserver/apimachinery/time.ts';
@@ -37,7 +37,9 @@ it.each([
   [{ nodeName: '_' }, 'spec.nodeName: Invalid value: "_": a lowercase RFC 1123 subdomain'],
   [{ maxExpirationSeconds: 5 }, 'must be in the range [3600, 7862400]'],
   [{ signerName: 'kubernetes.io/x', maxExpirationSeconds: 90_000 }, '[3600, 86400]'],
-  [{ stubPKCS10Request: 'AAAA' }, 'must be a valid PKCS#10 request'],
+  [{ stubPKCS10Request: 'AAAA' }, 'must be a valid PKCS#10 CSR'],
+  [{ stubPKCS10Request: '' }, 'spec: Invalid value: exactly one of (stubPKCS10Request) or'],
+  [{ unverifiedUserAnnotations: { '': 'b' } }, 'spec.unverifiedUserAnnotations: Required value'],
   [{ unverifiedUserAnnotations: { a: 'b' } }, 'must be a domain-prefixed key'],
 ])('a PodCertificateRequest with %j is rejected', async (spec, message) => {
   const causes = await causesOf(cluster().client().create(request('a', spec)));
@@ -52,14 +54,20 @@ const condition = (type, status = 'True') => ({
 });
 const hourMs = 3_600_000;
 
-function issued({ startsInMs = 0, lifetimeMs = 2 * hourMs, key = csr.key, ...status } = {}) {
+function issued({
+  startsInMs = 0,
+  lifetimeMs = 2 * hourMs,
+  key = csr.key,
+  dnsNames = [],
+  ...status
+} = {}) {
   // oxlint-disable-next-line frontdesk/deterministic -- The server uses the real clock.
   const notBeforeMs = Date.now() + startsInMs;
   const validity = { notBeforeMs, notAfterMs: notBeforeMs + lifetimeMs };
   const certificateChain = signPublicKey(createCa('ca', validity), {
     subject: { commonName: 'p' },
     publicKey: createPublicKey(key).export({ type: 'spki', format: 'der' }),
-    dnsNames: [],
+    dnsNames,
     ipAddresses: [],
     usages: ['client auth'],
     isCa: false,
@@ -87,6 +95,10 @@ it.each([
   ['must contain at least one certificate', { certificateChain: '' }],
   ['entirely of CERTIFICATE PEM blocks', { certificateChain: csr.key }],
   ['not issued to the requested public key', { key: certificateRequest('a', 'b').key }],
+  ['should not contain empty DNSName', { dnsNames: ['a.example.com', ''] }],
+  ['"a..b, c": leaf certificate\'s DNSName should not contain', { dnsNames: ['a..b, c'] }],
+  ["DNSName should not start or end with '.'", { dnsNames: ['example.com.'] }],
+  ['may not be more than 102400 bytes', { certificateChain: 'a'.repeat(102_401) }],
   ['must be set to the NotAfter time', { notAfter: formatTime(0) }],
   ['lifetime must be >= 1 hour', { lifetimeMs: hourMs / 2 }],
   ['lifetime must be <= spec.maxExpirationSeconds (86400)', { lifetimeMs: 25 * hourMs }],

@@ -31,13 +31,6 @@ export const knownDifferences = [
     real: /Unsupported value: \{"Type":/,
     ours: /Unsupported value: ".*": supported values: "ByNamespace", "ByUser"$/,
   },
-  // The declarative validation of 1.37 gives these errors no detail.
-  {
-    since: 37,
-    input: /^APF default objects.*"type":"Limited"/,
-    real: /^spec\.(exempt: Forbidden|limited: Required value)$/,
-    ours: /^spec\.(exempt: Forbidden|limited: Required value): must .* type is Limited$/,
-  },
   // No manager owns an IPAddress, or the initial status of a FlowSchema or a ServiceCIDR.
   { input: /^managers of the initial.*ipaddresses$/, real: /^kube-apiserver/, ours: /^no manager/ },
   { input: /^managers of the initial.*(flowschemas|servicecidrs)$/, real: / Apply .* status$/ },
