@@ -28,6 +28,8 @@ export interface Feature {
   readonly kinds?: readonly string[];
   /** A release that keeps the field although the gate is off. */
   readonly keptIn?: number;
+  /** A write to /status keeps the field although the gate is off. */
+  readonly isKeptByStatus?: true;
   readonly whenOff?: 'rejects';
   /** The detail of the error for a rejected value. */
   readonly message?: string;
@@ -216,7 +218,11 @@ const statusFeatures = [
   }),
   field('core.v1.VolumeMountStatus volumeStatus', { since: 36, gate: 'ImageVolumeWithDigest' }),
   field('core.v1.NodeRuntimeHandlerFeatures userNamespaces', { since: 31 }),
-  field('core.v1.NodeStatus declaredFeatures', { since: 35, gate: 'NodeDeclaredFeatures' }),
+  field('core.v1.NodeStatus declaredFeatures', {
+    since: 35,
+    gate: 'NodeDeclaredFeatures',
+    isKeptByStatus: true,
+  }),
   field('core.v1.NodeSystemInfo swap', { since: 33 }),
   fields(
     [
@@ -231,7 +237,7 @@ const statusFeatures = [
       'apiextensions.v1.CustomResourceDefinitionStatus observedGeneration',
       'apiextensions.v1.CustomResourceDefinitionCondition observedGeneration',
     ],
-    { since: 35, gate: 'CRDObservedGenerationTracking' },
+    { since: 35, gate: 'CRDObservedGenerationTracking', isKeptByStatus: true },
   ),
 ];
 
@@ -271,10 +277,13 @@ const deviceFeatures = [
       'resource.v1.Device bindingFailureConditions',
       'resource.v1.DeviceRequestAllocationResult bindingConditions',
       'resource.v1.DeviceRequestAllocationResult bindingFailureConditions',
-      'resource.v1.AllocationResult allocationTimestamp',
     ],
     { gate: 'DRADeviceBindingConditions' },
   ),
+  field('resource.v1.AllocationResult allocationTimestamp', {
+    gate: 'DRADeviceBindingConditions',
+    keptIn: 35,
+  }),
   fields(
     [
       'resource.v1.Device consumesCounters',

@@ -73,23 +73,27 @@ export function dropDisabledFields(
   schemaName: SchemaName,
   object: JsonObject,
   stored?: JsonObject,
+  request?: WriteContext['request'],
 ): void {
   for (const use of findNewUses(deps, 'drops', schemaName, [object, stored])) {
     const { feature, parent, key, ancestors } = use;
+    const mayKeep = feature.isKeptByStatus === true && deps.release.knows(feature);
+    if (mayKeep && request !== undefined && isStatusOfClient(request)) continue;
     if (feature.drop === undefined) Reflect.deleteProperty(parent, key);
     else feature.drop(parent, ...ancestors);
   }
 }
 
 /**
- * Before 1.33, a Pod's /status drops nothing. The in-process client is excepted, because the
- * simulated kubelet relies on the server to drop what a real kubelet would not send.
+ * The in-process client does not count, because the simulated kubelet and the controllers rely on
+ * the server to drop what the real ones would not send.
  */
+const isStatusOfClient = (request: WriteContext['request']): boolean =>
+  request.subresource === 'status' && request.value === undefined;
+
+/** Before 1.33, a Pod's /status drops nothing. */
 export const keepsDisabledFields = ({ deps, request, resource }: WriteContext): boolean =>
-  !deps.release.hasRule(33) &&
-  resource.kind === 'Pod' &&
-  request.subresource === 'status' &&
-  request.value === undefined;
+  !deps.release.hasRule(33) && resource.kind === 'Pod' && isStatusOfClient(request);
 
 /** Returns an error for each value and CEL expression that the release rejects. */
 export const findRejectedValues = (

@@ -198,7 +198,7 @@ function setServerFields({ write, object, old, rules }: UpdateAttempt): void {
   resetProtectedFields(write, object, old, rules);
   dedupeOwnerReferences(object, 'admitted', write.context.warn);
   if (!keepsDisabledFields(write))
-    dropDisabledFields(write.deps, write.resource.schema, object, old);
+    dropDisabledFields(write.deps, write.resource.schema, object, old, write.request);
   rules.prepare?.(write, object, old);
   restoreStatusZeros(write, object);
   if (rules.hasFixedGeneration !== true) updateGeneration(write, object, old, rules.isMain);

@@ -162,6 +162,23 @@ export const casesOfOtherKinds = {
     },
     { read: 'spec.volumeClaimTemplates.0.status.healthStatus' },
   ),
+  'the declared features of a new Node': {
+    path: '/api/v1/nodes',
+    object: { status: { declaredFeatures: ['Fast'] } },
+    read: 'status.declaredFeatures',
+  },
+  'the declared features in the status of a Node': {
+    path: '/api/v1/nodes',
+    object: {},
+    patches: [['status', { status: { declaredFeatures: ['Fast'] } }]],
+    read: 'status.declaredFeatures',
+  },
+  'the time of an allocation': {
+    ...claim({}, [
+      ['status', { status: { allocation: { allocationTimestamp: '2020-01-02T03:04:05Z' } } }],
+    ]),
+    read: 'status.allocation.allocationTimestamp',
+  },
   'the status of a CSINode': {
     path: '/apis/storage.k8s.io/v1/csinodes',
     object: { spec: { drivers: [] } },

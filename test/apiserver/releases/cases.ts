@@ -209,6 +209,14 @@ export const cases = {
       { name: 'v', projected: { sources: [{ clusterTrustBundle: { name: '', path: 'a' } }] } },
     ],
   }),
+  'an unknown action of a restart rule': pod({
+    containers: [
+      container('app', {
+        restartPolicy: 'Never',
+        restartPolicyRules: [{ ...restartRule, action: 'Stop' }],
+      }),
+    ],
+  }),
   'a workloadRef': pod(
     { workloadRef: { name: 'training', podGroup: 'workers' } },
     { read: 'spec.workloadRef' },

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { TestServer } from '../../support/servers/running-server.ts';
 import { cases } from './cases.ts';
-import { observe } from './observe.ts';
+import { customRequests, observe } from './observe.ts';
 
 const answersFile = new URL('answers.json', import.meta.url);
 const answers = JSON.parse(readFileSync(answersFile, 'utf8'));
@@ -39,6 +39,14 @@ describe.each(['1.34', '1.35', '1.36', '1.37'])('as Kubernetes %s', (release) =>
       patches: [['', { spec: { name: 'b' } }]],
     });
     expect(lines).toEqual([expect.stringMatching(/^spec\.name: .*failed rule: self == oldSelf$/)]);
+  });
+
+  it("keeps the observedGeneration of a CRD's status from 1.35 on", async () => {
+    const [createCrd] = customRequests('observed.example.com', { type: 'string' });
+    const { name } = (await createCrd(server.api)).json.metadata;
+    const path = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}/status?dryRun=All`;
+    const { json } = await server.api.patch(path, 'merge', { status: { observedGeneration: 7 } });
+    expect(json.status.observedGeneration).toBe(release === '1.34' ? undefined : 7);
   });
 
   it('accepts two commas at the end of a set in a label selector from 1.35 on', async () => {

@@ -32,12 +32,11 @@ const knownDifferences = [
   ...differencesOfEarlierReleases.map((entry) => ({ ...entry, before: 36 })),
 ];
 
-/** Hides a value that is a Go struct or that frontdesk truncates, and a value that 1.34 lacks. */
-const normalize = (line, minor) =>
+/** Hides a value that is a Go struct or that frontdesk truncates. */
+const normalize = (line) =>
   line
     .replace(/(?<=value: )(?!\[?\{"MatchExpressions)\[?\{.*\}\]?(?=: |$)/, '')
-    .replace(/"a\{(65537\}"|4096\}"\.\.\.)/, '')
-    .replace(', "RestartAllContainers"', (value) => (minor < 35 ? '' : value));
+    .replace(/"a\{(65537\}"|4096\}"\.\.\.)/, '');
 
 export const appliesTo = ({ since = 0, before = Infinity }, minor) =>
   minor >= since && minor < before;
@@ -46,9 +45,7 @@ export const subtract = (lines, others) => lines.filter((line) => !others.includ
 
 /** Returns the lines that only one of the answers has, or undefined if that is expected. */
 export function findUnknownDifference(input, recorded, observed, minor) {
-  const [realLines, ourLines] = [recorded, observed].map((lines) =>
-    lines.map((line) => normalize(line, minor)),
-  );
+  const [realLines, ourLines] = [recorded, observed].map((lines) => lines.map(normalize));
   const onlyReal = subtract(realLines, ourLines);
   const onlyOurs = subtract(ourLines, realLines);
   if (onlyReal.length + onlyOurs.length === 0) return undefined;

@@ -126,6 +126,11 @@ const maxRuleItems = (max: number): FieldValidator =>
     }),
   );
 
+/** Before 1.36, the error lists only `Restart`. The gate of the other action decides about that. */
+const earlierRuleAction: FieldValidator = (action, ctx) => {
+  if (action !== 'RestartAllContainers') oneOf('Restart')(action, ctx);
+};
+
 /** Validates a container's `restartPolicy` and the exit code rules that override it (KEP-5307). */
 const restartRules = objectValidator(
   { restartPolicy: ifSet(oneOf('Always', 'Never', 'OnFailure')) },
@@ -134,7 +139,7 @@ const restartRules = objectValidator(
     restartPolicyRules: [
       maxRuleItems(20),
       eachItem({
-        action: oneOf('Restart', 'RestartAllContainers'),
+        action: fromRelease(36, oneOf('Restart', 'RestartAllContainers'), earlierRuleAction),
         exitCodes: mustBeNonEmpty('must be specified', {
           operator: oneOf('In', 'NotIn'),
           values: maxRuleItems(255),
