@@ -36,7 +36,7 @@ export const keywords: Record<string, string> = {
     'high availability two nodes firewall ports advertise private public IP interface join token',
   'run-a-cluster.html#add-a-load-balancer': 'vip failover',
   'run-a-cluster.html#add-or-replace-a-member':
-    'remove node master scale rejoin learner change IP address',
+    'remove node master scale rejoin learner change IP address list shows only itself',
   'run-a-cluster.html#distant-members-and-slow-disks':
     'latency datacenter region wan tuning heartbeat election timeout',
   'run-a-cluster.html#recover-from-the-loss-of-quorum':
@@ -45,7 +45,7 @@ export const keywords: Record<string, string> = {
     'inconsistent inconsistency diverged split brain corrupt',
   'run-a-server.html#run-a-server':
     'single standalone configuration file options arguments flags environment',
-  'run-a-server.html#change-the-port-or-the-data-directory': 'persist location path',
+  'run-a-server.html#change-the-port-or-the-data-directory': 'persist location path NFS',
   'run-a-server.html#start-afresh': 'reset wipe clean',
   'run-a-server.html#accept-remote-clients':
     'remote access connect outside another machine expose listen SAN certSANs hostname domain',
@@ -58,7 +58,7 @@ export const keywords: Record<string, string> = {
 
   'test-in-any-language.html#the-request-log': 'find failed rejected denied',
   'test-in-go.html#test-in-go-with-envtest':
-    'controller-runtime kubebuilder ginkgo setup-envtest timeout waiting for process',
+    'controller-runtime kubebuilder ginkgo setup-envtest timeout waiting for process leftover left running',
   'test-in-javascript.html#isolate-tests': 'parallel cleanup',
   'test-in-javascript.html#write-a-first-controller-test': 'install CRD',
   'test-in-javascript.html#test-webhooks': 'validating mutating local host failed calling webhook',
@@ -70,7 +70,7 @@ export const keywords: Record<string, string> = {
   'troubleshoot.html#requests-get-429': 'rate limit throttling',
   'troubleshoot.html#an-object-is-stuck':
     'pods pending not created scheduled deployment never ready available terminating finalizer',
-  'troubleshoot.html#the-store-is-full': 'quota nospace alarm',
+  'troubleshoot.html#the-store-is-full': 'quota nospace alarm database space exceeded',
   'troubleshoot.html#the-heap-is-full': 'out of memory OOM',
   'troubleshoot.html#the-disk-is-full': 'no space left on device ENOSPC',
   'troubleshoot.html#the-store-is-slow-or-stalled':
@@ -88,5 +88,6 @@ export const keywords: Record<string, string> = {
   'limits.html#requests-and-objects': 'maximum size too large',
   'limits.html#connections': 'maximum watchers clients too many open files',
   'security.html#encrypt-data-at-rest': 'rotate encryption',
+  'security.html#replace-a-compromised-key': 'rotate revoke kubeconfig',
   'simulated-workloads.html#what-is-simulated': 'loadbalancer ingress pvc storage hpa scheduler',
 };
