@@ -1,4 +1,4 @@
-import { runIsolated, whyNoRealKubelet } from '../support/programs/real-kubelet.ts';
+import { runIsolated, whyNoRealKubelet } from '../support/programs/run-isolated.ts';
 
 const obstacle = whyNoRealKubelet();
 /** An interpreter with the package `kubernetes`, which every user can run. */

@@ -5,7 +5,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../../cluster/index.ts';
-import { runIsolated, startRealKubelet } from '../../support/programs/real-kubelet.ts';
+import { startRealKubelet } from '../../support/programs/real-kubelet.ts';
+import { runIsolated } from '../../support/programs/run-isolated.ts';
 import { observe } from './observe.ts';
 import { fixtures, scenarios } from './scenarios.ts';
 

@@ -1,4 +1,4 @@
-import { runIsolated, whyNoRealKubelet } from './real-kubelet.ts';
+import { runIsolated, whyNoRealKubelet } from './run-isolated.ts';
 
 (whyNoRealKubelet() === undefined ? describe : describe.skip)('a real kubelet', () => {
   it('registers with frontdesk and runs a Pod', async () => {
