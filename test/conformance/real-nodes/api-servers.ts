@@ -31,7 +31,11 @@ export async function startFrontdesk(memberCount) {
   process.on('exit', () => {
     for (const { name, output } of cluster.members) writeFileSync(`/var/log/${name}.log`, output);
   });
-  const flags = [...commonFlags, '--controllers=*,-root-ca-certificate-publisher-controller'];
+  const flags = [
+    ...commonFlags,
+    '--enable-aggregation',
+    '--controllers=*,-root-ca-certificate-publisher-controller',
+  ];
   for (const [index, ip] of memberIps.slice(0, memberCount).entries())
     await cluster.start(`member-${index + 1}`, `--bind-address=${ip}`, ...flags);
   return {
