@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { hostId, runIsolated, whyNoRealKubelet } from '../support/programs/run-isolated.ts';
 import { findMissingPrograms, listTests } from './suite.ts';
-import { findMismatches, isExcused, listedRelease, readTestList } from './test-list.ts';
+import { findMismatches, isExcused, isExcusedOnRealNodes, listedRelease, readTestList } from './test-list.ts';
 
 const { values, positionals: texts } = parseArgs({
   options: {
@@ -31,10 +31,9 @@ function selectTests() {
   const mismatches = findMismatches(list, listTests());
   if (mismatches.length > 0)
     fail(...mismatches, `tests.txt has the tests of Kubernetes ${listedRelease}.`);
+  const cannotRun = hasRealNodes ? isExcusedOnRealNodes : isExcused;
   const isSelected = (name) =>
-    texts.length > 0
-      ? texts.some((text) => name.includes(text))
-      : hasRealNodes || !isExcused(list.get(name));
+    texts.length > 0 ? texts.some((text) => name.includes(text)) : !cannotRun(list.get(name));
   const names = [...list.keys()].filter(isSelected);
   if (names.length === 0) fail(`No test's name contains ${texts.join(' or ')}.`);
   console.log(`Running ${names.length} of the ${list.size} tests of the suite.`);

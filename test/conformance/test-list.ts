@@ -9,6 +9,7 @@ export const listedRelease = '1.36.4';
 const outcomes = [
   'passes',
   'simulated',
+  'needs-cgroups',
   'needs-dns',
   'needs-exec',
   'needs-exit',
@@ -17,6 +18,7 @@ const outcomes = [
   'needs-preemption',
   'needs-probe',
   'needs-proxy',
+  'needs-registry',
   'needs-server',
   'needs-traffic',
 ] as const;
@@ -25,6 +27,10 @@ export type Outcome = (typeof outcomes)[number];
 export type TestList = ReadonlyMap<string, Outcome>;
 
 export const isExcused = (outcome: Outcome): boolean => outcome.startsWith('needs-');
+
+/** The real nodes have no cgroups of their own, and no registry to pull from. */
+export const isExcusedOnRealNodes = (outcome: Outcome): boolean =>
+  outcome === 'needs-cgroups' || outcome === 'needs-registry';
 
 export function parseTestList(text: string): TestList {
   const list = new Map<string, Outcome>();

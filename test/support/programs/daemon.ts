@@ -13,17 +13,19 @@ export const isHealthy = (url) =>
     () => false,
   );
 
-/** Resolves, when the program is ready, to a function that returns its log. */
+/**
+ * Resolves, when the program is ready, to a function that returns its log. If the program ends, so
+ * does this process, because every later step would only time out.
+ */
 export async function startDaemon(program, args, isReady = () => true) {
   const logPath = `/var/log/${program}.log`;
   const log = openSync(logPath, 'w');
   const child = spawn(program, args, { stdio: ['ignore', log, log] });
   child.unref();
   const readLog = () => readFileSync(logPath, 'utf8');
-  while (!(await isReady())) {
-    if ((child.exitCode ?? child.signalCode) !== null)
-      throw new Error(`${program} ended: ${readLog().slice(-4000)}`);
-    await sleep(100);
-  }
+  child.on('exit', () => {
+    throw new Error(`${program} has ended: ${readLog().slice(-4000)}`);
+  });
+  while (!(await isReady())) await sleep(100);
   return readLog;
 }
