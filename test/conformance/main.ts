@@ -9,7 +9,13 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { hostId, runIsolated, whyNoRealKubelet } from '../support/programs/run-isolated.ts';
 import { findMissingPrograms, listTests } from './suite.ts';
-import { findMismatches, isExcused, isExcusedOnRealNodes, listedRelease, readTestList } from './test-list.ts';
+import {
+  findMismatches,
+  isExcused,
+  isExcusedOnRealNodes,
+  listedRelease,
+  readTestList,
+} from './test-list.ts';
 
 const { values, positionals: texts } = parseArgs({
   options: {

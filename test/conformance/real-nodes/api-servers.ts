@@ -11,6 +11,7 @@ import {
 } from '../../../apiserver/pki/certificates.ts';
 import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.ts';
 import { validity } from '../../../apiserver/pki/pki.ts';
+import { systemTimeMs } from '../../../runtime/time/clock.ts';
 import { JoinedCluster } from '../../e2e/members/joined-cluster.ts';
 import { isHealthy, startDaemon, succeeds } from '../../support/programs/daemon.ts';
 import { gatewayIp, kubernetesServiceIp, memberIps, serviceCidr } from './network.ts';
@@ -53,7 +54,7 @@ function writeKeyPair(name, { certificate, key }) {
 }
 
 function writeCertificates(kubeconfigPath) {
-  const valid = validity(Date.now(), 7);
+  const valid = validity(systemTimeMs(), 7);
   const [ca, proxyCa] = [createCa('ca', valid), createCa('front-proxy-ca', valid)];
   const hosts = [gatewayIp, kubernetesServiceIp, 'kubernetes.default.svc'];
   const user = { commonName: 'admin', organizations: ['system:masters'] };
