@@ -104,7 +104,7 @@ const checksumFile = 'store/backend/crc32c.ts';
 
 /** The server loads these on demand, for sockets, files and its process. Leaving them out saves space. */
 const omittedModules =
-  /\/(?:etcd-api\.ts|check-encryption\.ts|aggregation\.ts|shared-settings\.ts|open-keys\.ts|stale-history\.ts|public-flags\.ts|slis\.ts|z-pages\.ts|\w+-config-reloader\.ts|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
+  /\/(?:etcd-api\.ts|check-encryption\.ts|aggregation\.ts|shared-settings\.ts|open-keys\.ts|page-links\.ts|stale-history\.ts|public-flags\.ts|slis\.ts|z-pages\.ts|\w+-config-reloader\.ts|etcd-client\/|import-etcd\/|consensus\/peers\/)/;
 
 /** Returns the path of a module's stand-in, which may not exist. */
 const standInOf = (/** @type {string} */ name) =>

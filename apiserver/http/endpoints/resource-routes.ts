@@ -58,7 +58,7 @@ export class ResourceRoutes {
   async handle(context: RequestContext, info: ResourceInfo): Promise<Reply> {
     const resource = this.#resources.find(info.group, info.version, info.plural);
     if (resource === undefined) throw noSuchResource();
-    const verb = resolveVerb(resource, info);
+    const verb = resolveVerb(resource, info, context.method);
     context.resource = resource;
     // The backend of a proxy request chooses the media type.
     const accept = info.subresource === 'proxy' ? undefined : context.request.headers.accept;
@@ -122,12 +122,12 @@ const noBody = new Uint8Array(0);
  * Returns the verb if the resource supports it at this URL. Like a router, it checks the path (404)
  * before the method (405).
  */
-function resolveVerb(resource: Resource, info: ResourceInfo): Verb {
+function resolveVerb(resource: Resource, info: ResourceInfo, method: string): Verb {
   const { namespace, name, subresource, trailingSegments } = info;
   const isNamespaced = resource.scope === 'Namespaced';
   checkResourceScope(resource, info);
   if (trailingSegments.length > 0 && subresource !== 'proxy') throw noSuchResource();
-  if (subresource !== '') return subresourceVerb(resource, info);
+  if (subresource !== '') return subresourceVerb(resource, info, method);
   // Create-only resources, such as reviews and bindings, have no named or all-namespaces path.
   const isCreateOnly = resource.verbs.every((verb) => verb === 'create');
   if (isCreateOnly && (name !== '' || (isNamespaced && namespace === ''))) throw noSuchResource();
@@ -163,9 +163,11 @@ export function checkResourceScope({ group, scope }: Resource, info: ResourceInf
   if (!fitsScope) throw noSuchResource();
 }
 
-function subresourceVerb(resource: Resource, info: ResourceInfo): Verb {
+function subresourceVerb(resource: Resource, info: ResourceInfo, method: string): Verb {
   const subresource = ownValue(resource.subresources, info.subresource);
   if (subresource === undefined) throw noSuchResource();
+  // As in kube-apiserver, OPTIONS was authorized with an empty verb, which only `*` matches.
+  if (method === 'OPTIONS' && info.subresource === 'proxy') return 'get';
   const { verb } = info;
   if (!isVerb(verb)) throw methodNotAllowedError();
   const served: readonly string[] = subresource.verbs;

@@ -6,12 +6,21 @@ import {
   internalError,
   serviceUnavailable,
 } from '../../apimachinery/api-error.ts';
+import { loadOnDemand } from '../../../runtime/process/file-descriptors.ts';
 import type { FrontProxyOptions } from '../../auth/authentication/request-header.ts';
 import type { KeyPair } from '../../pki/certificates.ts';
 import type { ProxyTarget } from '../../rest/rest-request.ts';
 import { tlsOptionsFor } from '../../webhook-client/webhook-agent.ts';
 import type { Reply, RequestContext } from '../request-context.ts';
-import { authorityOf, BackendError, readText, send, type Backend } from './backend-request.ts';
+import {
+  authorityOf,
+  BackendError,
+  readText,
+  send,
+  type Backend,
+  type BackendResponse,
+} from './backend-request.ts';
+import { responseHeaders } from './headers.ts';
 import { forward, forwardedHeaders, toReply, toRequestTarget } from './reverse-proxy.ts';
 
 export interface SubresourceProxyDeps {
@@ -21,6 +30,8 @@ export interface SubresourceProxyDeps {
   /** Returns undefined if the certificates of kubelets are not verified. */
   readonly kubeletCa: () => string | undefined;
 }
+
+const loadPageLinks = loadOnDemand(() => import('./page-links.ts'));
 
 const workloadConnectTimeoutMs = 30_000;
 const maxErrorBytes = 50_000;
@@ -123,12 +134,32 @@ async function proxyToWorkload(
   const headers = { ...forwarded, host };
   const options = { path: path || '/', search, headers, frontProxy };
   const backendResponse = await forward(context, backend, options);
-  // A redirect within the backend must lead through the proxy again.
-  const [, authority, redirectPath] =
-    /^(?:(?:https?:)?\/\/([^/]*))?(\/.*)$/.exec(backendResponse.message.headers.location ?? '') ??
-    [];
-  const isSameBackend = authority === undefined || [host, authorityOf(backend)].includes(authority);
-  const needsPrefix =
-    redirectPath !== undefined && isSameBackend && !redirectPath.startsWith(prefix);
-  return toReply(context, backendResponse, needsPrefix ? { Location: prefix + redirectPath } : {});
+  const rewriteUrl = (url: string): string =>
+    throughProxy(url, prefix, [host, authorityOf(backend)]);
+  const { code, message } = backendResponse;
+  const { location } = message.headers;
+  if (location !== undefined)
+    return toReply(context, backendResponse, { Location: rewriteUrl(location) });
+  if (method === 'HEAD' || !isWholePage(backendResponse)) return toReply(context, backendResponse);
+  const { rewritePage } = await loadPageLinks();
+  const pageHeaders = responseHeaders(message.headers);
+  delete pageHeaders['Content-Encoding'];
+  delete pageHeaders['Content-Length'];
+  return { type: 'relay', code, headers: pageHeaders, body: rewritePage(message, rewriteUrl) };
 }
+
+/** A URL with an absolute path at one of the backend's `authorities` gets the proxy's `prefix`. */
+function throughProxy(url: string, prefix: string, authorities: readonly string[]): string {
+  const [, authority, path] = /^(?:(?:https?:)?\/\/([^/]*)|(?!\/\/))(\/.*)$/.exec(url) ?? [];
+  const isSameBackend = authority === undefined || authorities.includes(authority);
+  return path !== undefined && isSameBackend && !path.startsWith(prefix) ? prefix + path : url;
+}
+
+/** These responses have no body, or only a part of it. */
+const codesWithoutPage: ReadonlySet<number> = new Set([101, 204, 206, 304]);
+
+/** As in kube-apiserver, a page with any other compression keeps its links. */
+const isWholePage = ({ code, message: { headers } }: BackendResponse): boolean =>
+  !codesWithoutPage.has(code) &&
+  /^text\/html\s*(?:;|$)/i.test(headers['content-type'] ?? '') &&
+  [undefined, 'gzip', 'deflate'].includes(headers['content-encoding']);

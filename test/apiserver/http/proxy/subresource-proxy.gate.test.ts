@@ -3,6 +3,8 @@ import { connect } from 'node:http2';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
+import { maxPageBytes } from '../../../../apiserver/http/proxy/page-links.ts';
 import { openSpdy } from '../../../../apiserver/http/exec/spdy.ts';
 import { openWebSocket } from '../../../../apiserver/http/exec/websocket.ts';
 import { startCluster, type ClusterOptions } from '../../../../cluster/index.ts';
@@ -239,6 +241,56 @@ describe('the proxy subresources', () => {
     const body = 'x'.repeat(1_000_000);
     const stream = session.request({ ':method': 'PUT', ':path': `${prefix}/` }).end(body);
     expect((await text(stream)).length).toBe(body.length);
+  });
+
+  it('forward OPTIONS, but not for a user who may only get', async () => {
+    const { api, client } = await setUp();
+    const app = await startBackend();
+    const path = `${core}/pods/web:${app.port}/proxy/`;
+    const metadata = { name: 'reader' };
+    const apiVersion = 'rbac.authorization.k8s.io/v1';
+    const rules = [{ apiGroups: [''], resources: ['pods/proxy'], verbs: ['get'] }];
+    await client.create({ apiVersion, kind: 'Role', metadata, rules });
+    const [roleRef, subject] = ['Role', 'User'].map((kind) => ({ kind, name: 'reader' }));
+    await client.create({
+      apiVersion,
+      kind: 'RoleBinding',
+      metadata,
+      roleRef,
+      subjects: [subject],
+    });
+    const asReader = { headers: { 'Impersonate-User': 'reader' } };
+    expect((await api.send('GET', path, undefined, asReader)).code).toBe(200);
+    expect((await api.send('OPTIONS', path, undefined, asReader)).code).toBe(403);
+    expect((await api.send('OPTIONS', path)).text).toBe('ok');
+    expect((await api.send('OPTIONS', `${web}/log`)).code).toBe(405);
+    expect(app.requests.map(({ method }) => method)).toEqual(['GET', 'OPTIONS']);
+  });
+
+  it("rewrite the links of a whole HTML page, if they lead to the page's backend", async () => {
+    const { api } = await setUp();
+    const app = await startBackend();
+    const prefix = `${core}/pods/web:${app.port}/proxy`;
+    const get = (body, headers = {}, code = 200) => {
+      const usual = { 'Content-Type': 'text/html; charset=utf-8', 'Content-Length': body.length };
+      app.handle = (_, response) => response.writeHead(code, { ...usual, ...headers }).end(body);
+      return api.get(`${prefix}/`);
+    };
+    const pageOf = (urls) => Buffer.from(urls.map((url) => `<a href="${url}">é</a>`).join(''));
+    const kept = ['b', '#c', '//example.com', 'https://example.com/d', `${prefix}/e`];
+    const page = pageOf(['/a?b&amp;c', `http://${podIp}:${app.port}/`, ...kept]);
+    const rewritten = String(pageOf([`${prefix}/a?b&amp;c`, `${prefix}/`, ...kept]));
+    expect((await get(page)).text).toBe(rewritten);
+    const unzipped = await get(gzipSync(page), { 'Content-Encoding': 'gzip' });
+    expect(unzipped.text).toBe(rewritten);
+    expect(unzipped.headers).not.toHaveProperty('content-encoding');
+
+    expect((await get(page, { 'Content-Type': 'text/plain' })).text).toBe(String(page));
+    expect((await get(page, {}, 206)).text).toBe(String(page));
+    const large = Buffer.concat([page, Buffer.alloc(maxPageBytes, ' '), page]);
+    expect((await get(large)).text === String(large)).toBe(true);
+    await expect(get(page, { 'Content-Encoding': 'gzip' })).rejects.toThrow();
+    expect((await get(page)).text).toBe(rewritten);
   });
 
   it("present the kubelet client certificate only on the kubelet's port", async () => {

@@ -1,0 +1,92 @@
+// Rewrites the links of an HTML page that a proxy subresource returns, so that they lead through the
+// proxy again. It is loaded on first use.
+import type { IncomingMessage } from 'node:http';
+import { pipeline } from 'node:stream';
+import { createUnzip } from 'node:zlib';
+import { Tokenizer } from 'htmlparser2';
+
+export type RewriteUrl = (url: string) => string;
+
+/** A larger page is passed on unchanged, because a page is held in memory until it ends. */
+export const maxPageBytes = 8 * 2 ** 20;
+
+/** The attributes that hold a URL, each with the elements in which kube-apiserver rewrites it. */
+const urlAttributes: ReadonlyMap<string, readonly string[]> = new Map([
+  ['action', ['form']],
+  ['background', ['body']],
+  ['cite', ['blockquote', 'del', 'ins', 'q']],
+  ['classid', ['object']],
+  ['codebase', ['applet', 'object']],
+  ['data', ['object']],
+  ['formaction', ['button', 'input']],
+  ['href', ['a', 'area', 'base', 'link']],
+  ['icon', ['command']],
+  ['longdesc', ['frame', 'iframe', 'img']],
+  ['manifest', ['html']],
+  ['poster', ['video']],
+  ['profile', ['head']],
+  ['src', ['audio', 'embed', 'frame', 'iframe', 'img', 'input', 'script', 'source', 'video']],
+  ['usemap', ['img', 'input', 'object']],
+]);
+
+const ignore = (): void => undefined;
+
+/** Changes nothing but the URLs. `rewriteUrl` gets each as it is written, with its entities. */
+export function rewriteLinks(html: string, rewriteUrl: RewriteUrl): string {
+  let result = '';
+  let copiedLength = 0;
+  let element = '';
+  let attribute = '';
+  const tokenizer = new Tokenizer(
+    { decodeEntities: false },
+    {
+      onopentagname(start, end): void {
+        element = html.slice(start, end).toLowerCase();
+      },
+      onattribname(start, end): void {
+        attribute = html.slice(start, end).toLowerCase();
+      },
+      onattribdata(start, end): void {
+        if (urlAttributes.get(attribute)?.includes(element) !== true) return;
+        result += html.slice(copiedLength, start) + rewriteUrl(html.slice(start, end));
+        copiedLength = end;
+      },
+      onattribend: ignore,
+      onattribentity: ignore,
+      oncdata: ignore,
+      onclosetag: ignore,
+      oncomment: ignore,
+      ondeclaration: ignore,
+      onend: ignore,
+      onopentagend: ignore,
+      onprocessinginstruction: ignore,
+      onselfclosingtag: ignore,
+      ontext: ignore,
+      ontextentity: ignore,
+    },
+  );
+  tokenizer.write(html);
+  tokenizer.end();
+  return result + html.slice(copiedLength);
+}
+
+/** Yields the page uncompressed. Its Content-Encoding must be gzip, deflate or absent. */
+export async function* rewritePage(
+  message: IncomingMessage,
+  rewriteUrl: RewriteUrl,
+): AsyncGenerator<Uint8Array> {
+  const isCompressed = message.headers['content-encoding'] !== undefined;
+  // The loop below receives an error of either stream.
+  const page: AsyncIterable<Uint8Array> = isCompressed
+    ? pipeline(message, createUnzip(), ignore)
+    : message;
+  const chunks: Uint8Array[] = [];
+  let pageBytes = 0;
+  for await (const chunk of page) {
+    chunks.push(chunk);
+    pageBytes += chunk.length;
+    if (pageBytes > maxPageBytes) yield* chunks.splice(0);
+  }
+  // Latin-1 keeps every byte, so the page's own character encoding does not matter.
+  yield Buffer.from(rewriteLinks(Buffer.concat(chunks).toString('latin1'), rewriteUrl), 'latin1');
+}
