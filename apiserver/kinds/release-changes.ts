@@ -124,7 +124,17 @@ const declaredNameFormats = ['replicationcontrollers', 'deviceclasses.resource.k
 const changes: readonly Change[] = [
   ...namesUncheckedOnUpdate,
   ...declaredNameFormats,
-  { resource: 'csinodes.storage.k8s.io', when: 37, change: () => withStatus() },
+  {
+    resource: 'csinodes.storage.k8s.io',
+    when: 37,
+    change: () => ({
+      ...withStatus(),
+      // The shared schema has no zero value for the status, because older releases lack the field.
+      prepareForStatusUpdate: (node) => {
+        node['status'] ??= {};
+      },
+    }),
+  },
   ...requiredImageReferences,
   ...reservedAdmissionNames,
   { resource: 'pods', when: 'PodLevelResourcesFixDefaulting', change: deferPodLevelDefaults },

@@ -228,6 +228,13 @@ it('1.37 rejects a change of an allocation without quoting it', async () => {
   ]);
 });
 
+it('1.37 gives a CSINode an empty status if an update omits it', async () => {
+  const path = '/apis/storage.k8s.io/v1/csinodes';
+  const { json } = await newer.api.post(path, named({ drivers: [] }, 'no-status'));
+  const updated = await newer.api.put(`${path}/no-status/status`, { ...json, status: null });
+  expect(updated.json.status).toEqual({});
+});
+
 it('1.37 rejects a Binding to an invalid node name', async () => {
   const bind = async (api) => {
     await api.post(pods, named(podSpec({ schedulerName: 'none' }), 'bound'));
