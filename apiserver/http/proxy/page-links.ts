@@ -2,13 +2,16 @@
 // proxy again. It is loaded on first use.
 import type { IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream';
-import { createUnzip } from 'node:zlib';
+import { createGunzip } from 'node:zlib';
 import { Tokenizer } from 'htmlparser2';
 
 export type RewriteUrl = (url: string) => string;
 
-/** A larger page is passed on unchanged, because a page is held in memory until it ends. */
-export const maxPageBytes = 8 * 2 ** 20;
+/**
+ * A page is held in memory until it ends, and is rewritten in one step. So one that is larger than
+ * this, before or after rewriting, is passed on unchanged.
+ */
+export const maxPageBytes = 2 * 2 ** 20;
 
 /** The attributes that hold a URL, each with the elements in which kube-apiserver rewrites it. */
 const urlAttributes: ReadonlyMap<string, readonly string[]> = new Map([
@@ -37,7 +40,7 @@ export function rewriteLinks(html: string, rewriteUrl: RewriteUrl): string {
   let copiedLength = 0;
   let element = '';
   let attribute = '';
-  const tokenizer = new Tokenizer(
+  const tokenizer: Tokenizer = new Tokenizer(
     { decodeEntities: false },
     {
       onopentagname(start, end): void {
@@ -50,6 +53,7 @@ export function rewriteLinks(html: string, rewriteUrl: RewriteUrl): string {
         if (urlAttributes.get(attribute)?.includes(element) !== true) return;
         result += html.slice(copiedLength, start) + rewriteUrl(html.slice(start, end));
         copiedLength = end;
+        if (result.length > maxPageBytes) tokenizer.pause();
       },
       onattribend: ignore,
       onattribentity: ignore,
@@ -67,10 +71,11 @@ export function rewriteLinks(html: string, rewriteUrl: RewriteUrl): string {
   );
   tokenizer.write(html);
   tokenizer.end();
-  return result + html.slice(copiedLength);
+  result += html.slice(copiedLength);
+  return result.length > maxPageBytes ? html : result;
 }
 
-/** Yields the page uncompressed. Its Content-Encoding must be gzip, deflate or absent. */
+/** Yields the page uncompressed. Its Content-Encoding must be gzip or absent. */
 export async function* rewritePage(
   message: IncomingMessage,
   rewriteUrl: RewriteUrl,
@@ -78,7 +83,7 @@ export async function* rewritePage(
   const isCompressed = message.headers['content-encoding'] !== undefined;
   // The loop below receives an error of either stream.
   const page: AsyncIterable<Uint8Array> = isCompressed
-    ? pipeline(message, createUnzip(), ignore)
+    ? pipeline(message, createGunzip(), ignore)
     : message;
   const chunks: Uint8Array[] = [];
   let pageBytes = 0;

@@ -158,8 +158,9 @@ function throughProxy(url: string, prefix: string, authorities: readonly string[
 /** These responses have no body, or only a part of it. */
 const codesWithoutPage: ReadonlySet<number> = new Set([101, 204, 206, 304]);
 
-/** As in kube-apiserver, a page with any other compression keeps its links. */
+/** A page with any compression but gzip keeps its links. Servers disagree on what deflate means. */
 const isWholePage = ({ code, message: { headers } }: BackendResponse): boolean =>
   !codesWithoutPage.has(code) &&
   /^text\/html\s*(?:;|$)/i.test(headers['content-type'] ?? '') &&
-  [undefined, 'gzip', 'deflate'].includes(headers['content-encoding']);
+  headers['content-length'] !== '0' &&
+  [undefined, 'gzip'].includes(headers['content-encoding']);

@@ -1,4 +1,4 @@
-import { rewriteLinks } from '../../../../apiserver/http/proxy/page-links.ts';
+import { maxPageBytes, rewriteLinks } from '../../../../apiserver/http/proxy/page-links.ts';
 
 const addPrefix = (url) => `/p${url}`;
 
@@ -18,4 +18,15 @@ it.each([
   '',
 ])('rewriteLinks finds no URL in %j', (html) => {
   expect(rewriteLinks(html, addPrefix)).toBe(html);
+});
+
+it('rewriteLinks gives up as soon as the result is over the limit', () => {
+  const html = `<img${' src=/'.repeat(100_000)} >`;
+  let callCount = 0;
+  const lengthen = () => {
+    callCount++;
+    return 'x'.repeat(maxPageBytes / 10);
+  };
+  expect(rewriteLinks(html, lengthen) === html).toBe(true);
+  expect(callCount).toBe(10);
 });

@@ -287,6 +287,8 @@ describe('the proxy subresources', () => {
 
     expect((await get(page, { 'Content-Type': 'text/plain' })).text).toBe(String(page));
     expect((await get(page, {}, 206)).text).toBe(String(page));
+    expect((await get(page, { 'Content-Encoding': 'deflate' })).text).toBe(String(page));
+    expect((await get('', { 'Content-Encoding': 'gzip' })).text).toBe('');
     const large = Buffer.concat([page, Buffer.alloc(maxPageBytes, ' '), page]);
     expect((await get(large)).text === String(large)).toBe(true);
     await expect(get(page, { 'Content-Encoding': 'gzip' })).rejects.toThrow();
