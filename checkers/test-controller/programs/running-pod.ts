@@ -2,6 +2,7 @@
 // kubelet has written: each container that is running there, and has a rule, gets one process.
 import { join } from 'node:path';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.ts';
+import { secondsToMs } from '../../../apiserver/apimachinery/int64.ts';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.ts';
 import { isPodFinished, isTerminating, type Pod } from '../../../apiserver/kinds/objects.ts';
 import type { Clock } from '../../../runtime/time/clock.ts';
@@ -100,7 +101,7 @@ export class RunningPod {
         send: network.probe,
         clock,
         simulatedNowMs: () => simulation.clock.now(),
-        gracePeriodMs: (spec.terminationGracePeriodSeconds ?? 30) * 1000,
+        gracePeriodMs: secondsToMs(spec.terminationGracePeriodSeconds ?? 30),
         onChange: () => {
           simulation.resyncPod(metadata.namespace, metadata.name);
         },
