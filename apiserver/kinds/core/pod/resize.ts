@@ -84,20 +84,20 @@ const resizableFields: DiffIgnore = { ...resizableQuantities, claims: ignore };
 
 const checkResizable: ResizeValidator = (_pod, ctx) => {
   const { release } = ctx;
-  if (
+  const isBlockedByPodResources =
     hasPodLevelResources(getObject(ctx.old, 'spec')) &&
-    !release.isEnabled('InPlacePodLevelResourcesVerticalScaling')
-  )
-    ctx.forbidden(
-      '[]',
-      release.hasRule(35)
-        ? 'resize of pods with pod-level resources is forbidden when InPlacePodLevelResourcesVerticalScalingEnabled feature gate is disabled'
-        : 'pods with pod-level resources cannot be resized',
-    );
+    !release.isEnabled('InPlacePodLevelResourcesVerticalScaling');
+  if (isBlockedByPodResources && !release.hasRule(35))
+    ctx.forbidden('[]', 'pods with pod-level resources cannot be resized');
   else if (isSet(ctx.old, 'metadata', 'annotations', mirrorAnnotation))
     ctx.forbidden('[]', 'static pods cannot be resized');
   else if (getString(ctx.old, 'spec', 'os', 'name') === 'windows')
     ctx.forbidden('[]', 'windows pods cannot be resized');
+  else if (isBlockedByPodResources)
+    ctx.forbidden(
+      '[]',
+      'resize of pods with pod-level resources is forbidden when InPlacePodLevelResourcesVerticalScalingEnabled feature gate is disabled',
+    );
 };
 
 const checkQosUnchanged: ResizeValidator = (pod, ctx) => {
