@@ -52,25 +52,38 @@ function runOnSimulatedNodes(job) {
   const script = fileURLToPath(new URL('simulated-nodes.ts', import.meta.url));
   const command = [process.execPath, script, JSON.stringify(job)];
   const { status, error } = spawnSync(
-    'unshare',
-    [...namespaces, 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command],
+    'setpriv',
+    [
+      '--pdeathsig=KILL',
+      'unshare',
+      ...namespaces,
+      'sh',
+      '-c',
+      'ip link set lo up && exec "$@"',
+      'sh',
+      ...command,
+    ],
     { stdio: 'inherit' },
   );
-  if (error !== undefined) fail(`The suite needs Linux and util-linux's unshare: ${error.message}`);
+  if (error !== undefined) fail(`The suite needs Linux and util-linux: ${error.message}`);
   process.exitCode = status ?? 1;
 }
 
 async function runOnRealNodes(job) {
-  const programs = ['kube-controller-manager', 'kube-scheduler', 'kube-proxy', 'coredns'];
-  const obstacle = whyNoRealKubelet(
-    ...programs,
+  const programs = [
+    'kube-controller-manager',
+    'kube-scheduler',
+    'kube-proxy',
+    'coredns',
     'iptables',
-    ...(job.isControl ? ['kube-apiserver', 'etcd'] : []),
-  );
+  ];
+  if (job.isControl) programs.push('kube-apiserver', 'etcd');
+  const images = resolve(values.images);
+  const obstacle = whyNoRealKubelet(programs, [images]);
   if (obstacle !== undefined) fail(`Real nodes cannot run here: ${obstacle}`);
   chownSync(job.dir, hostId, hostId);
   const script = new URL('real-nodes/run.ts', import.meta.url);
-  const args = [JSON.stringify({ ...job, images: resolve(values.images) })];
+  const args = [JSON.stringify({ ...job, images })];
   await runIsolated(script, args, { timeoutMs: 0, printsOutput: true }).catch(({ message }) =>
     fail(message),
   );

@@ -1,4 +1,4 @@
-// Starts everything of a cluster but its API servers. Only the kubelets' way of joining is that of
+// Starts everything of a cluster but its API servers. The kubelets join as in
 // docs/guides/join-a-real-node.md. The other programs use the administrator's certificate, and
 // impersonate the user that Kubernetes' default roles name for them.
 import { fork } from 'node:child_process';

@@ -3,6 +3,8 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { openSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+const startTimeoutMs = 300_000;
+
 export const run = (program, ...args) => execFileSync(program, args, { encoding: 'utf8' });
 
 export const succeeds = (program, ...args) => spawnSync(program, args).status === 0;
@@ -26,6 +28,11 @@ export async function startDaemon(program, args, isReady = () => true) {
   child.on('exit', () => {
     throw new Error(`${program} has ended: ${readLog().slice(-4000)}`);
   });
-  while (!(await isReady())) await sleep(100);
+  const deadlineMs = performance.now() + startTimeoutMs;
+  while (!(await isReady())) {
+    if (performance.now() > deadlineMs)
+      throw new Error(`${program} is not ready: ${readLog().slice(-4000)}`);
+    await sleep(100);
+  }
   return readLog;
 }

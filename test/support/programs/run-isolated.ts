@@ -11,6 +11,8 @@ import { fileURLToPath } from 'node:url';
 /** The user of the host that is root in the namespaces. */
 export const hostId = 200_000;
 const idMap = `0 ${hostId} 65536`;
+/** The namespaces get an empty tmpfs in place of each. */
+const privateDirs = ['/run', '/var/log', '/var/lib', '/opt'];
 const binDir = process.env['KUBE_BIN_DIR'] && resolve(process.env['KUBE_BIN_DIR']);
 const searchPath = [binDir, process.env['PATH'], '/usr/sbin', '/sbin']
   .filter(Boolean)
@@ -23,7 +25,7 @@ export const findProgram = (name) =>
     .find((path) => fs.existsSync(path));
 
 /** Returns why this machine cannot run a real kubelet, or undefined. busybox must be static. */
-export function whyNoRealKubelet(...morePrograms: string[]) {
+export function whyNoRealKubelet(morePrograms: string[] = [], moreFiles: string[] = []) {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     return 'mapping a range of user IDs needs root on Linux';
   const programs = ['kubelet', 'containerd', 'ctr', 'runc', 'busybox', 'unshare', 'ip', 'tar'];
@@ -31,8 +33,11 @@ export function whyNoRealKubelet(...morePrograms: string[]) {
   const missing = programs.filter((name) => findProgram(name) === undefined);
   if (missing.length > 0) return `not in KUBE_BIN_DIR or PATH: ${missing.join(', ')}`;
   const files = [...programs.map(findProgram), process.execPath, fileURLToPath(import.meta.url)];
+  files.push(...moreFiles);
   const unreadable = files.filter((path) => !succeedsAsHostUser('test', '-r', path));
   if (unreadable.length > 0) return `not readable by other users: ${unreadable.join(', ')}`;
+  const hidden = files.filter((path) => privateDirs.some((dir) => path.startsWith(`${dir}/`)));
+  if (hidden.length > 0) return `in a directory that the namespaces hide: ${hidden.join(', ')}`;
   if (!succeedsAsHostUser('unshare', '--user', 'true')) return 'user namespaces are disabled';
   return undefined;
 }
@@ -44,7 +49,7 @@ const succeedsAsHostUser = (program, ...args) =>
 /** The shell is process 1, so it reaps the orphans that containerd's shims leave. */
 const setUp = `set -e
 ip link set lo up
-for dir in /run /var/log /var/lib /opt; do mount -t tmpfs tmpfs $dir; done
+for dir in ${privateDirs.join(' ')}; do mount -t tmpfs tmpfs $dir; done
 mount --make-rshared /
 mkdir /run/tmp
 "$@"
@@ -83,7 +88,7 @@ export async function runIsolated(
       child.stdin.write('\n');
     }
     const [stdout, stderr, [code, signal]] = await ended;
-    if (code !== 0) throw new Error(`the isolated script ended with ${code ?? signal}: ${stderr}`);
+    if (code !== 0) throw new Error(`the isolated script ended with ${code ?? signal}\n${stderr}`);
     return stdout;
   } finally {
     child.kill('SIGKILL');
