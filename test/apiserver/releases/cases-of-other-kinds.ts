@@ -125,6 +125,17 @@ export const casesOfOtherKinds = {
     patches: [['resize', { spec: { resources: { limits: { memory: '1Gi' } } } }]],
     read: 'spec.resources.requests.memory',
   },
+  'a resize of a static Pod': {
+    path: `${core}/pods`,
+    object: {
+      metadata: {
+        name: 'a-resize-of-a-static-pod',
+        annotations: { 'kubernetes.io/config.mirror': 'a' },
+      },
+      spec: { ...podSpec, nodeName: 'a', resources: { limits: { cpu: '2' } } },
+    },
+    patches: [['resize', { spec: { resources: { limits: { cpu: '3' } } } }]],
+  },
   'a slash in the name of a ServiceAccount': {
     path: `${core}/pods`,
     object: { spec: { ...podSpec, serviceAccountName: 'a/b' } },
