@@ -1,8 +1,8 @@
-// `node test/conformance/main.ts [--members=N] [--images=FILE [--kube-apiserver]] [TEXT...]` checks
-// its requirements, and runs a cluster in new namespaces. The tests connect to the addresses of
-// Nodes, Pods and Services, which could otherwise belong to other machines.
+// Checks the requirements of the conformance suite, and runs it on a cluster in new namespaces. The
+// tests connect to the addresses of Nodes, Pods and Services, which could otherwise belong to other
+// machines. README.md has the arguments.
 import { spawnSync } from 'node:child_process';
-import { chownSync, mkdtempSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,20 +17,31 @@ import {
   readTestList,
 } from './test-list.ts';
 
-const { values, positionals: texts } = parseArgs({
-  options: {
-    members: { type: 'string', default: '1' },
-    images: { type: 'string' },
-    'kube-apiserver': { type: 'boolean', default: false },
-  },
-  allowPositionals: true,
-});
-const hasRealNodes = values.images !== undefined;
-
 function fail(...lines: string[]): never {
   console.error(lines.join('\n'));
   process.exit(1);
 }
+
+function readArguments() {
+  try {
+    return parseArgs({
+      options: {
+        members: { type: 'string', default: '1' },
+        images: { type: 'string' },
+        'kube-apiserver': { type: 'boolean', default: false },
+      },
+      allowPositionals: true,
+    });
+  } catch (error) {
+    return fail(
+      error.message,
+      'Usage: main.ts [--members=N] [--images=FILE [--kube-apiserver]] [TEXT...]',
+    );
+  }
+}
+
+const { values, positionals: texts } = readArguments();
+const hasRealNodes = values.images !== undefined;
 
 function selectTests() {
   const list = readTestList();
@@ -92,6 +103,7 @@ async function runOnRealNodes(job) {
 if (!['1', '2', '3'].includes(values.members)) fail('--members must be 1, 2 or 3.');
 if (values['kube-apiserver'] && (!hasRealNodes || values.members !== '1'))
   fail('--kube-apiserver needs --images, and runs one server.');
+if (hasRealNodes && !existsSync(values.images)) fail(`${values.images} does not exist.`);
 const missing = findMissingPrograms();
 if (missing.length > 0)
   fail(
