@@ -3,6 +3,7 @@ import {
   findFailures,
   findMismatches,
   isExcused,
+  isExcusedOnRealNodes,
   parseTestList,
   readTestList,
 } from './test-list.ts';
@@ -42,8 +43,10 @@ it('the documents give the counts of the list', () => {
   const groups = Map.groupBy(outcomes, (outcome) => outcome);
   for (const [outcome, { length }] of groups)
     expect(read('README.md')).toContain(`| \`${outcome}\` | ${length} |`);
-  for (const path of ['../../README.md', '../../docs/internals/verification.md'])
-    expect(read(path)).toContain(`${groups.get('passes').length} of the ${outcomes.length} `);
-  const excusedCount = outcomes.filter(isExcused).length;
-  expect(read('../../docs/internals/verification.md')).toContain(`${excusedCount} need `);
+  const runCount = outcomes.filter((outcome) => !isExcusedOnRealNodes(outcome)).length;
+  expect(read('../../README.md')).toContain(`${runCount} of the ${outcomes.length} `);
+  const manual = read('../../docs/internals/verification.md');
+  for (const count of [runCount, groups.get('passes').length])
+    expect(manual).toContain(`| ${count} | 0 | ${outcomes.length - count} |`);
+  expect(manual).toContain(`${outcomes.filter(isExcused).length} need `);
 });
