@@ -43,6 +43,7 @@ export class Backend {
     const [path] = request.url.split('?');
     // Idle connections would make the server's count of descriptors vary.
     response.setHeader('Connection', 'close');
+    if (path.endsWith('.html')) response.setHeader('Content-Type', 'text/html');
     if (/^\/apis\/[^/]+\/v1$/.test(path)) response.end('{"resources":[]}');
     else if (/^\/(apis$|openapi)/.test(path)) response.writeHead(404).end();
     else {

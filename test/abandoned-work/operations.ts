@@ -224,6 +224,13 @@ export const kubernetesOperations: Table = {
   ),
   ...proxied('portforward', upgrades, `${core}/pods/web/portforward?ports=80`, {}, ['flooding']),
   ...proxied('proxy to a Pod', [...http, 'WebSocket'], `${core}/pods/https:web:/proxy/a`),
+  ...proxied(
+    'proxy to an HTML page',
+    http,
+    `${core}/pods/https:web:/proxy/a.html`,
+    { covers: ['subresource-proxy.ts'] },
+    ['idle', 'flooding'],
+  ),
   ...proxied('proxy to a Service', http, `${core}/services/https:web:/proxy/a`, {}, ['idle']),
   ...proxied(
     'proxy to a Node',
