@@ -90,8 +90,17 @@ export async function* rewritePage(
   for await (const chunk of page) {
     chunks.push(chunk);
     pageBytes += chunk.length;
-    if (pageBytes > maxPageBytes) yield* chunks.splice(0);
+    if (pageBytes > maxPageBytes) yield takeAll(chunks);
   }
-  // Latin-1 keeps every byte, so the page's own character encoding does not matter.
-  yield Buffer.from(rewriteLinks(Buffer.concat(chunks).toString('latin1'), rewriteUrl), 'latin1');
+  yield rewriteBytes(takeAll(chunks), rewriteUrl);
 }
+
+/**
+ * Empties `chunks`. The memory budget counts only what has been written to the response, so nothing
+ * may stay here while the server waits for the client.
+ */
+const takeAll = (chunks: Uint8Array[]): Buffer => Buffer.concat(chunks.splice(0));
+
+/** Latin-1 keeps every byte, so the page's own character encoding does not matter. */
+const rewriteBytes = (page: Buffer, rewriteUrl: RewriteUrl): Buffer =>
+  Buffer.from(rewriteLinks(page.toString('latin1'), rewriteUrl), 'latin1');

@@ -134,8 +134,7 @@ async function proxyToWorkload(
   const headers = { ...forwarded, host };
   const options = { path: path || '/', search, headers, frontProxy };
   const backendResponse = await forward(context, backend, options);
-  const rewriteUrl = (url: string): string =>
-    throughProxy(url, prefix, [host, authorityOf(backend)]);
+  const rewriteUrl = (url: string): string => toProxyUrl(url, prefix, [host, authorityOf(backend)]);
   const { code, message } = backendResponse;
   const { location } = message.headers;
   if (location !== undefined)
@@ -148,11 +147,18 @@ async function proxyToWorkload(
   return { type: 'relay', code, headers: pageHeaders, body: rewritePage(message, rewriteUrl) };
 }
 
-/** A URL with an absolute path at one of the backend's `authorities` gets the proxy's `prefix`. */
-function throughProxy(url: string, prefix: string, authorities: readonly string[]): string {
-  const [, authority, path] = /^(?:(?:https?:)?\/\/([^/]*)|(?!\/\/))(\/.*)$/.exec(url) ?? [];
-  const isSameBackend = authority === undefined || authorities.includes(authority);
-  return path !== undefined && isSameBackend && !path.startsWith(prefix) ? prefix + path : url;
+/** The host and port at the start of a URL, with or without a scheme. */
+const hostPattern = /^(?:https?:)?\/\/([^/]*)/;
+
+/**
+ * Returns the URL at which the proxy serves `url`. A relative URL, or one whose host is not among
+ * `backendHosts`, is returned unchanged.
+ */
+function toProxyUrl(url: string, prefix: string, backendHosts: readonly string[]): string {
+  const [origin = '', host] = hostPattern.exec(url) ?? [];
+  if (host !== undefined && !backendHosts.includes(host)) return url;
+  const path = url.slice(origin.length);
+  return path.startsWith('/') && !path.startsWith(prefix) ? prefix + path : url;
 }
 
 /** These responses have no body, or only a part of it. */
